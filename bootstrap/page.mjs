@@ -24,25 +24,32 @@ const commonOptions = {
 };
 
 /** The modules that the page loads on demand. */
-const lazyModule = /(-screen|-simulation|[\\/]ring|save-diagram)\.tsx?$/;
+const lazyModule = /(-screen|-simulation|[\\/]ring)\.tsx?$/;
 /** Small modules that several screens share. As chunks of their own, they would cost more than within the shell. */
 const sharedModules = [
   ...['bars', 'command', 'outcome-mark', 'picture', 'recording', 'strategies-link'].map(
     (name) => `../parts/${name}.js`,
   ),
+  '../labs/consensus/columns.js',
+  '../labs/heartbeat/heartbeat-texts.js',
   '../labs/lab-header.js',
   '../runs/other-run.js',
+  '../shop/basket.js',
+  '../shop/orders.js',
   '../shop/texts.js',
+  '../theatre/place-order.js',
+  '../theatre/use-size.js',
   '../topology/use-traffic.js',
   './invariants.js',
   '#contract/choices.js',
+  '#contract/console/exported.js',
   '#contract/console/order-causes.js',
   '#pictures/chinese-invariants.js',
   '#pictures/figure-text.js',
   '#pictures/shape.js',
   '#protocols/commit/messages.js',
   '#protocols/seeded-random.js',
-  '#protocols/trace/measure.js',
+  ...['causal-order', 'lanes', 'measure', 'timeline'].map((name) => `#protocols/trace/${name}.js`),
 ];
 
 /** An esbuild plugin that rewrites imports to shrink the page that the console's server delivers. */

@@ -95,7 +95,7 @@ class ConsoleBench {
     // After its start the console reads which labs there are. Then V8 collects the garbage.
     await delay(Math.max(0, this.startedAtMs + afterStartMs - performance.now()));
     const noViewer = await this.consoleCpu();
-    const page = await this.open('/topology');
+    const page = await this.open('/topology?traffic=off');
     await delay(warmUpMs);
     const [oneViewer, visible] = await Promise.all([this.consoleCpu(), this.tabCpu()]);
     await page.page.evaluate('hide()');
@@ -114,7 +114,7 @@ class ConsoleBench {
     const paints: number[] = [];
     const frames: number[] = [];
     await this.repeat(async () => {
-      const page = await this.open('/topology');
+      const page = await this.open('/topology?traffic=off');
       await page.page.locator('[data-node]').first().waitFor();
       paints.push(await page.firstPaintMs());
       frames.push((await page.counters()).firstProcessAtMs);
@@ -128,7 +128,7 @@ class ConsoleBench {
 
   private async dots(): Promise<ConsoleFigure[]> {
     const { rate, seconds } = this.options;
-    const page = await this.open('/topology');
+    const page = await this.open('/topology?traffic=off');
     const load = this.readProducts(rate, warmUpMs + seconds * 1_000);
     await delay(warmUpMs);
     const [before, beforeMs] = [await page.counters(), await page.taskMs()];
@@ -163,7 +163,7 @@ class ConsoleBench {
 
   private async click(): Promise<ConsoleFigure[]> {
     const { hash } = new URL(await this.console.operatorUrl());
-    const page = await this.open(`/topology?lang=en${hash}`);
+    const page = await this.open(`/topology?traffic=off&lang=en${hash}`);
     const node = page.page.locator(`[data-node=${victim}]`);
     await node.click();
     const times: number[] = [];
@@ -189,7 +189,7 @@ class ConsoleBench {
       const stopFollowing = await followConsole(this.console.url);
       elsewhere.push((await this.load(200, this.options.seconds)) / alone);
       await stopFollowing();
-      const page = await this.open('/topology');
+      const page = await this.open('/topology?traffic=off');
       here.push((await this.load(200, this.options.seconds)) / alone);
       await page.close();
     });
@@ -202,7 +202,7 @@ class ConsoleBench {
 
   private async memory(): Promise<ConsoleFigure[]> {
     const { heapMinutes, rate } = this.options;
-    const page = await this.open('/topology');
+    const page = await this.open('/topology?traffic=off');
     await this.load(rate, 30);
     const before = await page.heapBytes();
     for (let minute = 0; minute < heapMinutes; minute += 1) await this.load(rate, 60);

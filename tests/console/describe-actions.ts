@@ -12,8 +12,8 @@ export function describeActions(shop: () => TestShop, host: () => LabHost, name:
     const browser = await startBrowser();
     try {
       const page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
-      await page.goto(await newConsoleAddress(url, shop().adminToken));
-      await page.getByRole('link', { name: 'Topology' }).first().click();
+      const address = await newConsoleAddress(url, shop().adminToken);
+      await page.goto(address.replace('/#', '/topology?traffic=off#'));
       await page.locator(`[data-node="${name}"]`).click();
       const bar = page.getByRole('complementary', { name: 'Injected faults' });
       const press = async (button: string, fault: string): Promise<void> => {

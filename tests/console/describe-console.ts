@@ -6,10 +6,11 @@ import { Customer, orderSchema, plentifulProducts } from '../e2e/shop-client.js'
 import { startBrowser } from './browser.js';
 import { describeLoad } from './describe-load.js';
 import { describeMatrix } from './describe-matrix.js';
+import { describeOutcomeCards } from './describe-outcome-cards.js';
 import { describeScreens, type Appearance } from './describe-screens.js';
 import { describeShopping } from './describe-shopping.js';
 import { describeTimeout } from './describe-timeout.js';
-import { describeSilence, describeTopology } from './describe-topology.js';
+import { describeOpeningTraffic, describeSilence, describeTopology } from './describe-topology.js';
 import { startConsole, type RunningConsole } from './running-console.js';
 import { WatchedPage } from './watched-page.js';
 
@@ -67,6 +68,8 @@ export function describeConsole(
       describeTopology(() => underTest);
       describeSilence(() => underTest, stopped);
     }
+    describeOpeningTraffic(() => underTest);
+    describeOutcomeCards(() => underTest, cause !== undefined);
     if (cause !== undefined) describeTimeout(() => underTest, cause);
   });
 }

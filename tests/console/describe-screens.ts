@@ -13,6 +13,7 @@ const screens = [
   '/',
   '/topology',
   '/orders',
+  '/orders/all',
   '/orders/ORDER',
   '/stages',
   '/stages/STAGE',

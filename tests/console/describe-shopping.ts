@@ -36,7 +36,9 @@ export function describeShopping(console: () => ConsoleUnderTest): void {
     await page.getByRole('button', { name: 'Buy for' }).click();
     const card = page.locator('[data-outcome=failure]');
     await card.waitFor();
-    expect(await card.innerText()).toMatch(/409[^]*Sold out\. No stock was reserved, no money was charged\./);
+    expect(await card.innerText()).toMatch(
+      /Sold out\. No stock was reserved, no money was charged\.\s+HTTP 409/,
+    );
     await page.getByRole('button', { name: 'One Moon Lamp less' }).click();
   });
 
@@ -45,7 +47,7 @@ export function describeShopping(console: () => ConsoleUnderTest): void {
     const count = async (outcome: string): Promise<number> =>
       Number(await page.locator(`[data-count=${outcome}]`).innerText());
     const before = (await count('success')) + (await count('failure'));
-    await page.getByRole('button', { name: `Buy ${manyOrders}` }).click();
+    await page.getByRole('button', { name: `${manyOrders} orders at once` }).click();
     const shown = await waitUntil('the outcome of all orders', settleDeadlineMs, async () => {
       const counts = { CONFIRMED: await count('success'), REJECTED: await count('failure') };
       return counts.CONFIRMED + counts.REJECTED === before + manyOrders ? counts : undefined;

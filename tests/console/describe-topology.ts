@@ -20,7 +20,7 @@ interface RequestCounts {
 export function describeTopology(console: () => ConsoleUnderTest): void {
   it('counts each request of the visitors once, by its outcome', async () => {
     const { shop, openPage } = console();
-    const { page, close } = await openPage('/topology');
+    const { page, close } = await openPage('/topology?traffic=off');
     const { processes } = await new ControlClient(new FrontDoorClient(shop.url), shop.adminToken).topology();
     // The page counts from the first response of each process. The second one brings its figures.
     for (const { name } of processes) await page.locator(`[data-node="${name}"] span:not(:empty)`).waitFor();
@@ -41,11 +41,24 @@ export function describeTopology(console: () => ConsoleUnderTest): void {
   });
 }
 
+/** Without a click, the screen has real calls to show. */
+export function describeOpeningTraffic(console: () => ConsoleUnderTest): void {
+  it('opens Topology with traffic, also for a visitor', async () => {
+    const { page, problems, close } = await console().openPage('/topology');
+    await waitUntil('calls of simulated visitors', countDeadlineMs, async () =>
+      (await readCounts(page)).success >= 12 ? true : undefined,
+    );
+    expect(await page.getByRole('switch').isChecked()).toBe(true);
+    expect(problems).toEqual([]);
+    await close();
+  });
+}
+
 /** A stopped process is neither alive nor dead. */
 export function describeSilence(console: () => ConsoleUnderTest, name: string): void {
   it('shows a stopped process as silent, moves nothing, and continues with it', async () => {
     const { shop, openPage } = console();
-    const { page, close } = await openPage('/topology');
+    const { page, close } = await openPage('/topology?traffic=off');
     const inState = (state: string): Promise<void> =>
       page.locator(`[data-node="${name}"][data-state=${state}]`).waitFor();
     await inState('responding');

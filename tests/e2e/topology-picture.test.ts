@@ -15,7 +15,11 @@ beforeAll(async () => {
 afterAll(() => Promise.all([browser.close(), console.close()]));
 
 async function withPage(shop: string, query: string, check: (watched: WatchedPage) => Promise<void>) {
-  const watched = await openCaptured(browser, `${console.url}/topology?${query}`, capturedShops[shop]!);
+  const watched = await openCaptured(
+    browser,
+    `${console.url}/topology?traffic=off&${query}`,
+    capturedShops[shop]!,
+  );
   try {
     await check(watched);
     expect(watched.problems).toEqual([]);
@@ -60,6 +64,20 @@ it('names four clusters with their mode, at full size, and connects each service
       'order orders-postgres',
       'search inventory-postgres',
     ]);
+  }));
+
+it('points the arrowheads at the services that are called, and fades the calls of other services', () =>
+  withPage('stage 10, separate', 'select=redis', async (watched) => {
+    const called = await watched.page.evaluate<Record<string, string[]>>('findCalledServices()');
+    expect(called).toMatchObject({
+      'visitors nginx': ['nginx'],
+      'inventory redis': ['redis'],
+      'order inventory': ['inventory'],
+      'order orders-postgres': ['orders-postgres'],
+      'order coordinator': ['order', 'coordinator'],
+      'control-plane store': [],
+    });
+    expect(await linksOf(watched, 'call:not(.faded)')).toEqual(['inventory redis']);
   }));
 
 it('shows the broken links of a partition, its legend, and the primary that refuses writes', () =>

@@ -95,5 +95,17 @@
       ...findFlawsOfLines(boxes),
     ];
   };
-  Object.assign(globalThis, { findFlawsOfTopology });
+
+  /** Returns, for each link, the services that the tip of one of its arrowheads touches. */
+  const findCalledServices = (): Record<string, string[]> =>
+    Object.fromEntries(
+      all<SVGPathElement>('[data-arrows]').map((path) => {
+        const link = path.dataset['arrows'] ?? '';
+        const tips = [...(path.getAttribute('d') ?? '').matchAll(/M(\S+) ([^L]+)/g)].map(([, x, y]) =>
+          new DOMPoint(Number(x), Number(y)).matrixTransform(path.getScreenCTM() ?? undefined),
+        );
+        return [link, link.split(' ').filter((service) => tips.some((tip) => touches(tip, service)))];
+      }),
+    );
+  Object.assign(globalThis, { findFlawsOfTopology, findCalledServices });
 }

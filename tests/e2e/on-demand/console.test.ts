@@ -49,7 +49,7 @@ describe('a console that ends', () => {
   it('continues on the same page, also after restarts of nginx and the control plane', async () => {
     const browser = await startBrowser();
     try {
-      const { page } = await WatchedPage.open(browser, `${console.url}/topology`);
+      const { page } = await WatchedPage.open(browser, `${console.url}/topology?traffic=off`);
       await page.locator('[data-node]').first().waitFor();
       await page.evaluate(`globalThis.isSamePage = true`);
       for (const name of ['nginx', 'control-plane', 'console']) {

@@ -72,7 +72,9 @@ describe('a link to a screen of the exported console', () => {
     ['/topology', '[data-node=inventory-1]', 'Recorded'],
     ['/experiments', '.product', 'Not in this file'],
     ['/load', '.change-marks li', 'Recorded'],
-    ['/orders', '.recorded-orders', 'Recorded'],
+    ['/orders', '.space-time', 'Recorded'],
+    ['/orders?recording=response-is-lost', '.space-time', 'Recorded'],
+    ['/orders/all', '.recorded-orders', 'Recorded'],
     ['/stages/all?cell=searches-6', '.cell-run .requests', 'Recorded'],
     ['/stages/all?rows=capacity&cell=sale-8', '.matrix', 'Recorded'],
     ['/stages/all?rows=rush&cell=rush-7&compare=unknown', '.matrix', 'Recorded'],
@@ -94,6 +96,29 @@ describe('a link to a screen of the exported console', () => {
     const links = await page.locator('a').evaluateAll((all) => all.map((one) => one.getAttribute('href')));
     expect(links.filter((link) => !/^#\/(?!experiments)/.test(link ?? ''))).toEqual([]);
   });
+
+  it.each(['en', 'zh'] as const)(
+    'shows the three outcomes side by side after three clicks, in %s',
+    async (language) => {
+      const { page } = watched;
+      await page.setViewportSize({ width: 1280, height: 720 });
+      await page.goto(`${url}#/?lang=${language}`);
+      await page.reload();
+      for (const outcome of ['success', 'failure', 'timeout']) {
+        await page.locator(`.card.${outcome} button`).click();
+        await page.locator(`[data-outcome=${outcome}] a`).waitFor();
+      }
+      expect(await page.locator('.card .status').allInnerTexts()).toEqual([
+        'HTTP 201',
+        'HTTP 409',
+        'HTTP 202',
+      ]);
+      await page.locator('.card.timeout button').click();
+      await page.locator('[data-count=success]:text-is("2")').waitFor();
+      expect(await watched.look()).toMatchObject({ hiddenHeight: 0 });
+      await expectReadableEverywhere(watched, language);
+    },
+  );
 
   it('replays the comparison of the strategies', async () => {
     const { page } = watched;
@@ -182,14 +207,17 @@ describe('a link to a screen of the exported console', () => {
     expect(await page.locator('.notes').innerText()).toBe('It sells {sale 8}.');
   });
 
-  it('shows the ten processes of the Paxos scenario learners without scrolling', async () => {
-    const { page } = watched;
-    await page.setViewportSize({ width: 1280, height: 720 });
-    await page.goto(`${url}#/labs/paxos?scenario=learners&at=80`);
-    await page.reload();
-    const { y, height } = (await page.locator('.group-panel').boundingBox())!;
-    expect(y + height).toBeLessThanOrEqual(720);
-  });
+  it.each(['learners&at=80', 'log&at=250'])(
+    'shows the panel of the Paxos scenario %s without scrolling',
+    async (scenario) => {
+      const { page } = watched;
+      await page.setViewportSize({ width: 1280, height: 720 });
+      await page.goto(`${url}#/labs/paxos?scenario=${scenario}`);
+      await page.reload();
+      const { y, height } = (await page.locator('.group-panel').boundingBox())!;
+      expect(y + height).toBeLessThanOrEqual(720);
+    },
+  );
 
   it('keeps the choice of a simulator through a reload, and goes back', async () => {
     const { page } = watched;
@@ -215,7 +243,7 @@ describe('a link to a screen of the exported console', () => {
 
   it('opens a recorded order, and saves its diagram', async () => {
     const { page } = watched;
-    await page.goto(`${url}#/orders`);
+    await page.goto(`${url}#/orders/all`);
     await page.locator('.recorded-orders a').first().click();
     const [download] = await Promise.all([
       page.waitForEvent('download'),
@@ -223,6 +251,20 @@ describe('a link to a screen of the exported console', () => {
     ]);
     expect(download.suggestedFilename()).toMatch(/\.svg$/);
   });
+});
+
+it("follows the system's dark preference until the reader chooses a theme", async () => {
+  const { page, close } = await WatchedPage.open(browser, url, { colorScheme: 'dark' });
+  await page.locator('html[data-theme=dark]').waitFor();
+  await page.emulateMedia({ colorScheme: 'light' });
+  await page.locator('html[data-theme=light]').waitFor();
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.getByRole('button', { name: 'Light colours' }).click();
+  await page.getByRole('link', { name: 'Topology' }).click();
+  await page.reload();
+  await page.locator('[data-node]').first().waitFor();
+  expect(await page.locator('html').getAttribute('data-theme')).toBe('light');
+  await close();
 });
 
 it('explains itself in a browser without scripts', async () => {
@@ -262,7 +304,7 @@ const talks = {
   outcomes: [
     ['[data-outcome=success]'],
     ['[data-outcome=failure]'],
-    ['[data-outcome=timeout] button', '[data-outcome=success] + [data-outcome=timeout]'],
+    ['[data-outcome=timeout] button', '[data-count=success]:text-is("2")'],
     [],
     ['[data-node=inventory-1][data-state=down]'],
     ['[data-count=success]:text-is("3")'],

@@ -28,7 +28,7 @@ const cards = () =>
   talk.screen
     .locator('.card .status')
     .allInnerTexts()
-    .then((all) => all.map((text) => text.slice(0, 3)));
+    .then((all) => all.map((text) => text.slice(-3)));
 
 const words = {
   en: {
@@ -99,8 +99,8 @@ function describeThreeOutcomes(language: keyof typeof words) {
     expect(await tally()).toEqual(['1', '1', timeouts]);
     expect(await talk.screen.locator('.shelf').boundingBox()).toEqual(shelf);
     await talk.press();
-    await shown('[data-outcome=success] + [data-outcome=timeout]');
-    expect(await cards()).toEqual(['201', expect.any(String), '409']);
+    await shown('[data-count=success]:text-is("2")');
+    expect(await cards()).toEqual(['201', '409', expect.any(String)]);
     expect(await tally()).toEqual(['2', '1', timeouts]);
     expect(await orders()).toEqual({ CONFIRMED: 2, REJECTED: 1 });
   });

@@ -31,7 +31,12 @@ export const texts = translations(
     healthy: 'no fault',
     ended: 'ended:',
     periods: 'Each change begins a new row here.',
-    notes: { best: '★ best', short: 'too short', measuring: 'measuring', oneClient: 'luck: one client' },
+    notes: {
+      best: '★ best',
+      short: 'too short',
+      measuring: 'measuring',
+      oneClient: 'not ranked: one client',
+    },
     strategies: {
       'round-robin': 'Each instance gets the next request in turn, however busy it is.',
       weighted: 'The instances take turns, as often as their weights say.',
@@ -93,7 +98,7 @@ export const texts = translations(
     healthy: '无故障',
     ended: '已结束：',
     periods: '每次变更都会在这里新增一行。',
-    notes: { best: '★ 最佳', short: '时间太短', measuring: '测量中', oneClient: '单客户端，凭运气' },
+    notes: { best: '★ 最佳', short: '时间太短', measuring: '测量中', oneClient: '只有一个客户端，不排名' },
     strategies: {
       'round-robin': '各实例轮流接收请求，不论忙闲。',
       weighted: '各实例按权重轮流接收请求。',

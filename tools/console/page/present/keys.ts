@@ -3,6 +3,7 @@ import { navigate, parameter, setParameters } from '../shell/address.js';
 import { healAll } from '../shell/api.js';
 import { language } from '../shell/language.js';
 import { isOperator } from '../shell/session.js';
+import { toggleTheme } from '../shell/theme.js';
 import { blacken, isBlack, toggleConditions, turn } from './projector.js';
 
 export const isHelpOpen = signal(false);
@@ -19,7 +20,7 @@ const actions: Readonly<Record<string, () => void>> = {
   PageUp: () => turn(-1),
   b: () => blacken(!isBlack.value),
   c: toggleConditions,
-  t: () => toggle('theme', 'dark'),
+  t: toggleTheme,
   l: () => setParameters({ lang: language.value === 'zh' ? 'en' : 'zh' }),
   h: () => {
     if (isOperator.value) healAll();

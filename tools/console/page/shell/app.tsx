@@ -8,6 +8,7 @@ import { KeyHelp } from '../present/key-help.js';
 import { blacken, isBlack } from '../present/projector.js';
 import { screenName, screens } from './screens.js';
 import { StageSwitchNotice } from './stage-switch.js';
+import { isDark } from './theme.js';
 import { SourceNote } from './exported-parts.js';
 import { isExported } from './exported.js';
 
@@ -26,7 +27,7 @@ export function App() {
   useSignalEffect(() => {
     const { dataset } = document.documentElement;
     document.documentElement.lang = language.value;
-    dataset['theme'] = parameter('theme') === 'dark' ? 'dark' : 'light';
+    dataset['theme'] = isDark.value ? 'dark' : 'light';
     if (parameter('present') === undefined) delete dataset['present'];
     else dataset['present'] = '';
   });

@@ -1,9 +1,10 @@
-import { parameter, path, setParameters } from './address.js';
+import { path, setParameters } from './address.js';
 import { language, translations } from './language.js';
 import { Link } from './link.js';
 import { shop } from './live.js';
 import { OperatorAccess } from './operator-access.js';
 import { screenName } from './screens.js';
+import { isDark, toggleTheme } from './theme.js';
 import { isExported } from './exported.js';
 
 const texts = translations(
@@ -11,7 +12,7 @@ const texts = translations(
     screens: {
       '': 'Shop',
       topology: 'Topology',
-      orders: 'Theatre',
+      orders: 'Messages',
       stages: 'Stages',
       experiments: 'Experiments',
       labs: 'Labs',
@@ -27,7 +28,7 @@ const texts = translations(
     screens: {
       '': '商店',
       topology: '拓扑',
-      orders: '剧场',
+      orders: '消息',
       stages: '阶段',
       experiments: '实验',
       labs: '专题',
@@ -92,16 +93,9 @@ function LanguageButton() {
 }
 
 function ThemeButton() {
-  const isDark = parameter('theme') === 'dark';
-  const title = isDark ? texts().light : texts().dark;
+  const title = isDark.value ? texts().light : texts().dark;
   return (
-    <button
-      type="button"
-      class="quiet"
-      title={title}
-      aria-label={title}
-      onClick={() => setParameters({ theme: isDark ? undefined : 'dark' })}
-    >
+    <button type="button" class="quiet" title={title} aria-label={title} onClick={toggleTheme}>
       <svg width="1.1em" height="1.1em" viewBox="0 0 24 24" aria-hidden="true">
         <circle cx="12" cy="12" r="9" fill="none" stroke="currentColor" stroke-width="2" />
         <path d="M12 3a9 9 0 0 1 0 18z" fill="currentColor" />

@@ -5,11 +5,21 @@ import type { Attempt, PlaceOrder } from '#contract/console/shop.js';
 import { ApiError, call } from '../shell/api.js';
 import { newKey } from './new-key.js';
 
-/** An order of this page. An order with a timeout keeps that card, and gets another one for its final outcome. */
+/** The responses that a real shop once gave to an order. The page replays them, and sends nothing. */
+interface OrderRecording {
+  /** The key of the order's events in recorded/orders.json. */
+  readonly name: string;
+  readonly attempts: readonly Attempt[];
+}
+
+/** An order of this page. */
 export interface PageOrder {
   readonly key: string;
   readonly items: PlaceOrder['items'];
   readonly startedAtMs: number;
+  /** The card in which the order waits for its first response. It has no influence on the outcome. */
+  readonly expected: Outcome;
+  readonly recording: OrderRecording | undefined;
   /** Undefined until the first attempt has ended. */
   readonly outcome: Outcome | undefined;
   readonly attempts: number;
@@ -31,6 +41,9 @@ export interface OrderOptions {
   readonly cause?: OrderCause | undefined;
   /** A speaker needs time to explain a timeout. */
   readonly isRetriedByHand?: boolean;
+  /** Default: a timeout if the order has a fault, and otherwise a success. */
+  readonly expected?: Outcome;
+  readonly recording?: OrderRecording;
 }
 
 const retryMs = 400;
@@ -38,15 +51,20 @@ const maxOpenMs = 60_000;
 const maxOrders = 200;
 
 export const orders = signal<readonly PageOrder[]>([]);
-/** Also of the orders that the list has dropped. An order with a timeout counts again with its final outcome. */
+/**
+ * Also of the orders that the list has dropped. An order with a timeout counts again with its final outcome.
+ * A recorded order does not count.
+ */
 export const counts = signal<Readonly<Record<Outcome, number>>>({ success: 0, failure: 0, timeout: 0 });
 
 /** Places an order, and repeats it under the same key until its outcome is known. @returns the key */
-export function placeOrder({ items, protocol, ...options }: OrderOptions): string {
+export function placeOrder({ items, protocol, expected, recording, ...options }: OrderOptions): string {
   const order: PageOrder = {
     key: newKey(),
     items,
     startedAtMs: performance.now(),
+    expected: expected ?? (options.cause === undefined ? 'success' : 'timeout'),
+    recording,
     outcome: undefined,
     attempts: 0,
     last: undefined,
@@ -94,7 +112,9 @@ async function waitForClick(order: PageOrder): Promise<void> {
 }
 
 async function send(order: PageOrder, body: PlaceOrder): Promise<PageOrder> {
-  const attempt = await call<Attempt>('POST', '/api/shop/orders', body);
+  const recorded = order.recording?.attempts[order.attempts];
+  if (recorded !== undefined) await new Promise((resolve) => setTimeout(resolve, recorded.afterMs));
+  const attempt = recorded ?? (await call<Attempt>('POST', '/api/shop/orders', body));
   const outcome = outcomeOf(attempt, order.outcome);
   return update(order, {
     outcome,
@@ -110,7 +130,7 @@ function update(order: PageOrder, change: Partial<PageOrder>): PageOrder {
   const next = { ...order, ...change };
   orders.value = orders.value.map((one) => (one.key === order.key ? next : one));
   const { outcome } = next;
-  if (outcome !== undefined && outcome !== order.outcome)
+  if (outcome !== undefined && outcome !== order.outcome && order.recording === undefined)
     counts.value = { ...counts.value, [outcome]: counts.value[outcome] + 1 };
   return next;
 }

@@ -6,15 +6,30 @@ import { isExported } from '../shell/exported.js';
 
 const scarce = 10;
 
-/** Line drawings by the first letters of the SKU. */
-const drawings: Readonly<Record<string, string>> = {
-  MUG: 'M9 14h22v18a5 5 0 0 1-5 5H14a5 5 0 0 1-5-5zM31 18h4a4 4 0 0 1 4 4v2a5 5 0 0 1-5 5h-3M16 5c-2 2 2 3 0 5M24 5c-2 2 2 3 0 5',
-  LAM: 'M17 6h14l7 16H10zM24 22v16M15 40h18',
-  TEA: 'M13 17h20a10 10 0 0 1-3 19H17a10 10 0 0 1-4-19zM19 17a4 4 0 0 1 8 0M23 11v-2M9 22l-5-3M35 21c6-2 7 8-1 10',
-  RUC: 'M12 18a12 12 0 0 1 24 0v20H12zM19 7a5 5 0 0 1 10 0M17 27h14v11M17 27v11M17 18h14',
-  RAR: 'M8 6h32v36H8zM13 11h22v20H13zM13 27l7-7 5 5 4-3 6 6M26 36c3-3 4 2 8-1',
-  SOL: 'M30 8a17 17 0 1 0 10 25A14 14 0 0 1 30 8z',
+type Drawing = readonly [colour: string, body: string, lines: string];
+
+/** By the first letters of the SKU. The body is filled with the colour, and the lines are drawn over it. */
+const drawings: Readonly<Record<string, Drawing>> = {
+  MUG: [
+    '#4d9be8',
+    'M10 15h22v20a6 6 0 0 1-6 6H16a6 6 0 0 1-6-6z',
+    'M32 20h4a4 4 0 0 1 4 4v3a5 5 0 0 1-5 5h-3M17 5c-2 2 2 4 0 6M25 5c-2 2 2 4 0 6M15 21v11',
+  ],
+  LAM: ['#ff7f6b', 'M17 6h14l7 18H10zM16 42a8 5 0 0 1 16 0z', 'M24 24v13M32 24v6'],
+  TEA: [
+    '#f0dcae',
+    'M16 18h16c9 6 7 21-2 21H18c-4 0-6-3-7-7L3 19h4l5 5zM18 18a6 5 0 0 1 12 0',
+    'M24 13v-3M36 22c9-3 10 11 1 11M17 28h15',
+  ],
+  RUC: [
+    '#4db07a',
+    'M11 22a13 13 0 0 1 26 0v17a3 3 0 0 1-3 3H14a3 3 0 0 1-3-3z',
+    'M19 10a5 5 0 0 1 10 0M17 29h14v9H17zM17 21h14',
+  ],
+  RAR: ['#c58be8', 'M8 6h32v36H8z', 'M13 11h22v20H13zM13 27l7-7 5 5 4-3 6 6M26 37c3-3 4 2 8-1'],
+  SOL: ['#ffd04d', 'M28 7a17 17 0 1 0 12 25A14 14 0 0 1 28 7z', 'M37 12v6M34 15h6'],
 };
+const parcel: Drawing = ['#d0a878', 'M8 10h32v30H8z', 'M8 19h32M24 10v9'];
 
 export function ProductTile({ product }: { readonly product: Product }) {
   const t = texts();
@@ -22,17 +37,16 @@ export function ProductTile({ product }: { readonly product: Product }) {
   const name = productName(product);
   const quantity = basket.value[sku] ?? 0;
   const stock = available === 0 ? t.soldOut : available < scarce ? t.left(available) : '';
+  const [colour, body, lines] = drawings[sku.slice(0, 3)] ?? parcel;
   return (
-    <article class={quantity > 0 ? 'product chosen' : 'product'}>
+    <article class={quantity > 0 ? 'product chosen' : 'product'} style={`--colour:${colour}`}>
       <svg viewBox="0 0 48 48" aria-hidden="true">
-        <path d={drawings[sku.slice(0, 3)] ?? 'M8 8h32v32H8z'} />
+        <path d={body} fill={colour} />
+        <path d={lines} />
       </svg>
-      <div>
-        <h2>{name}</h2>
-        <p>
-          <span class="price">{money(priceMinor)}</span> <span class="muted">{stock}</span>
-        </p>
-      </div>
+      {stock !== '' && <p class="stock">{stock}</p>}
+      <h2>{name}</h2>
+      <p class="price">{money(priceMinor)}</p>
       <div class="stepper">
         <button
           type="button"
@@ -43,7 +57,7 @@ export function ProductTile({ product }: { readonly product: Product }) {
         >
           −
         </button>
-        <output>{isExported ? `× ${quantity}` : quantity}</output>
+        <output>{isExported ? quantity > 0 && `× ${quantity}` : quantity}</output>
         <button
           type="button"
           aria-label={t.more(name)}

@@ -2,7 +2,6 @@ import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { orderCauses } from '#contract/console/order-causes.js';
 import { protocolNames } from '#contract/choices.js';
-import { OutcomeMark } from '../parts/outcome-mark.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { brokenOf, checkInvariants, type CheckedInvariants } from '../shell/invariants.js';
 import { money } from '../shell/language.js';
@@ -11,14 +10,14 @@ import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
 import { items, loadProducts, products, totalMinor } from './basket.js';
-import { cardsOf, ExplanationCard } from './order-card.js';
+import { chosenProtocol } from './examples.js';
 import { counts, orders, placeOrder } from './orders.js';
+import { OutcomeCard } from './outcome-card.js';
 import { ProductTile } from './product-tile.js';
 import { causes, texts } from './texts.js';
 import { RecordedCheckout } from '../shell/exported-parts.js';
 import { isExported } from '../shell/exported.js';
 
-const shownCards = 3;
 const manyOrders = 20;
 /** Many orders can settle at once. Their products are then loaded together. */
 const restMs = 300;
@@ -33,13 +32,9 @@ export function Screen() {
     const timer = setTimeout(load, settled === 0 ? 0 : restMs);
     return () => clearTimeout(timer);
   }, [running, settled]);
-  const latest = orders.value.slice(0, shownCards).flatMap(cardsOf).slice(0, shownCards);
   return (
     <div class="shop">
-      <header>
-        <h1>{texts().heading}</h1>
-        <Link to="/grow/1">{texts().toStages}</Link>
-      </header>
+      <h1>{texts().heading}</h1>
       <section class="shelf">
         {products.value.length === 0 && <p class="muted">{texts().loading}</p>}
         {products.value.map((product) => (
@@ -53,12 +48,21 @@ export function Screen() {
       ) : (
         <Checkout />
       )}
-      <section class="cards" aria-live="polite">
-        {latest.length === 0
-          ? outcomes.map((outcome) => <ExplanationCard key={outcome} outcome={outcome} />)
-          : latest}
+      <section class="cards">
+        {outcomes.map((outcome) => (
+          <OutcomeCard key={outcome} outcome={outcome} />
+        ))}
       </section>
-      <Summary />
+      <footer>
+        <ul class="onward">
+          {Object.entries(texts().onward).map(([address, [reader, link]]) => (
+            <li key={address}>
+              <b>{reader}</b> <Link to={address}>{link} ▸</Link>
+            </li>
+          ))}
+        </ul>
+        <Summary />
+      </footer>
     </div>
   );
 }
@@ -67,7 +71,7 @@ function Checkout() {
   const t = texts();
   const hasCoordinator = shop.value?.stage === 10;
   const possible = orderCauses.filter((one) => one === 'pause' || hasCoordinator);
-  const protocol = protocolNames.find((name) => hasCoordinator && name === parameter('protocol'));
+  const protocol = chosenProtocol();
   const cause = possible.find((one) => isOperator.value && one === parameter('fault'));
   const buy = (count: number): void => {
     const options = { items: items.value, protocol };
@@ -111,7 +115,7 @@ function Checkout() {
         {t.buy(money(totalMinor.value))}
       </button>
       <button type="button" class="many" disabled={isEmpty} onClick={() => buy(manyOrders)}>
-        {t.buyMany}
+        {t.buyMany(manyOrders)}
       </button>
     </section>
   );
@@ -135,13 +139,6 @@ function Summary() {
   };
   return (
     <section class="summary">
-      <p class="tally" aria-label={t.outcomes}>
-        {outcomes.map((outcome) => (
-          <span key={outcome} title={t[outcome]}>
-            <OutcomeMark outcome={outcome} /> <b data-count={outcome}>{counts.value[outcome]}</b>
-          </span>
-        ))}
-      </p>
       <p class="verdict" aria-live="polite">
         {isChecking ? t.checking : describe(check?.found)}
       </p>

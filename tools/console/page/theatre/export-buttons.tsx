@@ -1,4 +1,5 @@
 import { useSignal } from '@preact/signals';
+import { saveDiagram } from './save-diagram.js';
 import { ShareDialog } from './share-dialog.js';
 import type { ShownOrder } from './shown-order.js';
 import { TextDialog } from './text-dialog.js';
@@ -9,16 +10,12 @@ export function ExportButtons({ order }: { readonly order: ShownOrder }) {
   const t = texts();
   const open = useSignal<'share' | 'text' | undefined>(undefined);
   const close = (): void => void (open.value = undefined);
-  const saveSvg = async (): Promise<void> => {
-    const { saveDiagram } = await import('./save-diagram.js');
-    await saveDiagram(order);
-  };
   return (
     <span class="exports">
       <button type="button" onClick={() => (open.value = 'share')}>
         {t.share}
       </button>
-      <button type="button" onClick={() => void saveSvg()}>
+      <button type="button" onClick={() => void saveDiagram(order)}>
         {t.svg}
       </button>
       <button type="button" onClick={() => (open.value = 'text')}>

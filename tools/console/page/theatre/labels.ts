@@ -16,7 +16,7 @@ export interface LabelWords {
   readonly unreached: (from: string) => string;
   readonly rejects: (message: string, code: string) => string;
   readonly fault: (action: FaultAction, point: string) => string;
-  readonly takesOver: (term: number) => string;
+  readonly takesOver: string;
   readonly alone: Readonly<Record<'committed' | 'aborted', string>>;
   readonly diverged: string;
   readonly end: (outcome: string) => string;
@@ -45,7 +45,7 @@ export const englishLabels: LabelWords = {
   unreached: (from) => `${from} not reached`,
   rejects: (message, code) => `rejects ${message}: ${code}`,
   fault: (action, point) => `${englishFaults[action]} at ${point}`,
-  takesOver: (term) => `takes over, term ${term}`,
+  takesOver: 'takes over',
   alone: { committed: 'commits alone', aborted: 'aborts alone' },
   diverged: 'branches differ',
   end: (outcome) => `end: ${outcome}`,
@@ -74,7 +74,7 @@ export const chineseLabels: LabelWords = {
   unreached: (from) => `未到达 ${from}`,
   rejects: (message, code) => `拒绝 ${message}：${code}`,
   fault: (action, point) => `${chineseFaults[action]}：${point}`,
-  takesOver: (term) => `接管，任期 ${term}`,
+  takesOver: '接管',
   alone: { committed: '自行提交', aborted: '自行中止' },
   diverged: '分支不一致',
   end: (outcome) => `结束：${inChinese(outcome)}`,
@@ -117,7 +117,7 @@ function labelOf(what: What, words: LabelWords): string {
     case 'fault':
       return words.fault(what.action, what.point);
     case 'took-over':
-      return words.takesOver(what.term);
+      return words.takesOver;
     case 'decided-alone':
       return words.alone[what.decision];
     case 'consensus':

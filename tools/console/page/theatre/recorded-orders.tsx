@@ -9,6 +9,7 @@ const texts = translations(
       'coordinator-crashes': 'Two-phase commit: the coordinator crashes after its decision',
       'participants-decide': 'Three-phase commit: the participants decide without the coordinator',
       'saga-is-rejected': 'Saga: a product is sold out',
+      'response-is-lost': 'Saga: a response is lost, and the customer sees a timeout',
     } satisfies Record<keyof typeof recorded, string> as Record<keyof typeof recorded, string>,
   },
   {
@@ -17,9 +18,17 @@ const texts = translations(
       'coordinator-crashes': '两阶段提交：协调者在决定后崩溃',
       'participants-decide': '三阶段提交：参与者在没有协调者时自行决定',
       'saga-is-rejected': 'Saga 事务：商品已售罄',
+      'response-is-lost': 'Saga 事务：响应丢失，顾客遇到超时',
     },
   },
 );
+
+/** The order that the screen shows while the console has no order of its own. */
+export const firstRecording = recorded['coordinator-crashes'];
+
+export function findRecording(name: string | undefined): string | undefined {
+  return Object.entries(recorded).find(([key]) => key === name)?.[1];
+}
 
 /**
  * Orders of a real shop, which open without one. The text of each is what `Share` writes into an address behind

@@ -34,7 +34,9 @@ export const protocols = translations<Names>(
 export const texts = translations(
   {
     diagram: (protocol: string) => `Messages of an order: ${protocol}`,
-    loading: 'Reading the events …',
+    introduction: (isLive: boolean) =>
+      `${isLive ? 'An order of this shop' : 'A recorded order'}: each line is a process, each arrow a message, and time runs down.`,
+    allOrders: 'Other orders, and the legend',
     recorded: (date: string) => `recorded ${date}`,
     live: 'live',
     waitForEnd: 'live, waiting for the outcome',
@@ -73,7 +75,9 @@ export const texts = translations(
   },
   {
     diagram: (protocol: string) => `一个订单的消息：${protocol}`,
-    loading: '正在读取事件……',
+    introduction: (isLive: boolean) =>
+      `${isLive ? '本商店的一个订单' : '一个录制的订单'}：每条竖线是一个进程，每个箭头是一条消息，时间向下流动。`,
+    allOrders: '其他订单和图例',
     recorded: (date: string) => `录制于 ${date}`,
     live: '实时',
     waitForEnd: '实时：等待结果',

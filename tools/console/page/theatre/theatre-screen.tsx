@@ -7,6 +7,7 @@ import { translations } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { useOrder } from './follow-order.js';
+import { findRecording, firstRecording } from './recorded-orders.js';
 import { readRecording } from './recording.js';
 import type { OrderState } from './shown-order.js';
 import { StartPage } from './start-page.js';
@@ -25,14 +26,33 @@ const texts = translations(
   },
 );
 
-/** `/orders`, `/orders/{id}?beside={id}`, `/orders/latest?fault=…`, and `/orders#events=…` with the events in the address. */
+/**
+ * `/orders` opens on an order, and `/orders/all` lists the orders. Further addresses: `/orders/{id}?beside={id}`,
+ * `/orders/latest?fault=…`, `/orders?recording=NAME`, and `/orders#events=…` with the events in the address.
+ */
 export function Screen() {
-  const written = /^events=(.*)$/s.exec(fragment.value)?.[1];
+  const written = /^events=(.*)$/s.exec(fragment.value)?.[1] ?? findRecording(parameter('recording'));
   if (written !== undefined) return <SharedOrder written={written} />;
   const gid = path.value.split('/')[2];
+  if (gid === 'all') return <StartPage />;
   if (gid === 'latest') return <LatestOrder fault={parameter('fault')} />;
-  return gid ? <ShopOrders gid={gid} beside={parameter('beside')} /> : <StartPage />;
+  return gid ? <ShopOrders gid={gid} beside={parameter('beside')} /> : <FirstView />;
 }
+
+/** The latest order of this console. If there is none, or if the shop no longer has its events, a recorded order. */
+function FirstView() {
+  // Null until the console has responded.
+  const gid = useSignal<string | undefined | null>(null);
+  useEffect(() => {
+    void readPlacedOrders().then(([latest]) => (gid.value = latest?.gid));
+  }, []);
+  const state = useOrder(gid.value ?? undefined).value;
+  if (gid.value === undefined || state.kind === 'problem') return <SharedOrder written={firstRecording} />;
+  return <States states={[state]} />;
+}
+
+const readPlacedOrders = (): Promise<PlacedOrder[]> =>
+  call<PlacedOrder[]>('GET', '/api/orders').catch(() => []);
 
 const lookEveryMs = 1_000;
 
@@ -41,7 +61,7 @@ function LatestOrder({ fault }: { readonly fault: string | undefined }) {
   const found = useSignal<PlacedOrder | 'loading' | undefined>('loading');
   useEffect(() => {
     const look = async (): Promise<void> => {
-      const placed = await call<PlacedOrder[]>('GET', '/api/orders').catch(() => []);
+      const placed = await readPlacedOrders();
       found.value = placed.find(({ cause }) => fault === undefined || cause === fault);
       if (found.value !== undefined) clearInterval(timer);
     };
@@ -85,7 +105,7 @@ function States({ states }: { readonly states: readonly OrderState[] }) {
     return (
       <div class="theatre-problem" role="alert">
         <p>{problem.code === 'damaged' ? t.damaged : describeProblem(problem.code)}</p>
-        <Link to="/orders">{t.all}</Link>
+        <Link to="/orders/all">{t.all}</Link>
       </div>
     );
   const shown = states.filter((state) => state.kind === 'shown');

@@ -1,4 +1,5 @@
 import { parameter, setParameters } from '../shell/address.js';
+import { Link } from '../shell/link.js';
 import { Controls } from './controls.js';
 import { ExportButtons } from './export-buttons.js';
 import { OpenOrder, OrderFigures, Verdict } from './order-figures.js';
@@ -27,6 +28,10 @@ export function Theatre({ orders, isOpen }: TheatreProps) {
   return (
     <section class={isBeside ? 'theatre beside' : 'theatre'}>
       <h1 class="unseen">{titles.join('; ')}</h1>
+      <header>
+        <p class="muted">{texts().introduction(isLive)}</p>
+        <Link to="/orders/all">{texts().allOrders} ▸</Link>
+      </header>
       <Stage pictures={pictures} titles={titles} isOpen={isOpen} />
       <div class="below">
         <ToldSteps pictures={pictures} />

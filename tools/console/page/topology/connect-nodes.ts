@@ -1,6 +1,6 @@
 import { visitors } from '#contract/console/live.js';
 import type { ServiceLink } from './architecture.js';
-import { curveThrough, pointAt, type Curve, type Point } from './curve.js';
+import { arrowheadAt, curveThrough, pointAt, type Curve, type Point } from './curve.js';
 import { groupNodes, middleOf, rightOf, splitGroup, type Group } from './groups.js';
 import type { Box, PlacedNode, Placement } from './place-nodes.js';
 import { routeLinks, type GroupLink, type Route } from './route-links.js';
@@ -14,6 +14,8 @@ export interface Ribbon {
   readonly trunk: string;
   /** The line that is drawn. */
   readonly path: string;
+  /** The path of the arrowheads, which point at the service that is called. If both call each other, at both. */
+  readonly arrowheads: string;
   /**
    * The position of the ribbon's label: the call rate, or the × of a broken link. Undefined if the ribbon has no label,
    * for example because there is no room between the boxes.
@@ -25,6 +27,7 @@ export interface Ribbon {
 
 /** Sizes in rem. */
 const cornerRadius = 0.3;
+const arrowheadLength = 0.5;
 const labelWidths = { call: 3.4, broken: 1.2 };
 const labelHeight = 1.35;
 /** Places for a label along its line, the best one first. */
@@ -68,7 +71,14 @@ export function connectNodes(
         ? undefined
         : placeLabel(lines[0], labelWidths[kind] * rem, labelHeight * rem, taken);
     const path = lines.map((line) => line.path).join('');
-    return { services: [from.service, to.service], kind, trunk, path, label, curves };
+    const calls = (caller: Group, callee: Group): boolean =>
+      kind === 'call' &&
+      links.some((one) => one.kind === kind && one.from === caller.service && one.to === callee.service);
+    const arrowheads = lines
+      .flatMap(({ points }) => [calls(from, to) ? points : [], calls(to, from) ? points.toReversed() : []])
+      .map((points) => arrowheadAt(points, arrowheadLength * rem))
+      .join('');
+    return { services: [from.service, to.service], kind, trunk, path, arrowheads, label, curves };
   });
 }
 

@@ -35,6 +35,15 @@ function towards(from: Point, to: Point, by: number): Point {
   return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 }
 
+/** Returns the SVG path of an arrowhead whose tip is the last of these points, or '' if they span no line. */
+export function arrowheadAt(points: readonly Point[], length: number): string {
+  const [before, tip] = points.slice(-2);
+  if (before === undefined || tip === undefined) return '';
+  const { x, y } = towards(tip, before, length);
+  const [across, down] = [(tip.y - y) / 2, (x - tip.x) / 2];
+  return `M${write(tip)}L${write({ x: x + across, y: y + down })}L${write({ x: x - across, y: y - down })}Z`;
+}
+
 /** @param share of the length, from 0 to 1 */
 export function pointAt({ points, distances }: Curve, share: number): Point {
   const length = distances.at(-1) ?? 0;

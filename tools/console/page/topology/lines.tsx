@@ -7,7 +7,7 @@ import { styleOf } from './node-button.js';
 import type { Placement } from './place-nodes.js';
 import { isStill } from './still.js';
 import { texts } from './texts.js';
-import { traffic } from './traffic.js';
+import { selectedName, traffic } from './traffic.js';
 import { rateOf } from './traffic-counts.js';
 
 interface LinesProps {
@@ -26,6 +26,10 @@ export function Lines({ placement, ribbons, rem }: LinesProps) {
   const trunks = [...new Set(layered.map(({ trunk }) => trunk))].map((name) =>
     ribbons.filter(({ trunk }) => trunk === name),
   );
+  // Lines join on their way, so the calls of other services fade while a process is selected.
+  const selected = placement.nodes.find(({ name }) => name === selectedName.value)?.service;
+  const fade = ({ services, kind }: Ribbon): string =>
+    selected === undefined || kind === 'broken' || services.includes(selected) ? '' : ' faded';
   return (
     <>
       {groupNodes(placement.nodes, rem).map(
@@ -36,10 +40,23 @@ export function Lines({ placement, ribbons, rem }: LinesProps) {
           <g key={branches[0]?.trunk}>
             {/* A gap in the lines below shows that they only cross. */}
             <path class="gap" d={branches.map(({ path }) => path).join('')} />
-            {branches.map(({ services, kind, path }) => (
-              <path key={path} class={kind} data-link={services.join(' ')} d={path} />
+            {branches.map((ribbon) => (
+              <path
+                key={ribbon.path}
+                class={ribbon.kind + fade(ribbon)}
+                data-link={ribbon.services.join(' ')}
+                d={ribbon.path}
+              />
             ))}
           </g>
+        ))}
+        {ribbons.map((ribbon) => (
+          <path
+            key={ribbon.path}
+            class={`arrowheads${fade(ribbon)}`}
+            data-arrows={ribbon.services.join(' ')}
+            d={ribbon.arrowheads}
+          />
         ))}
         {ribbons.map((ribbon) => ribbon.label && <Label key={ribbon.path} {...ribbon} />)}
       </svg>

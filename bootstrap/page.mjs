@@ -34,6 +34,7 @@ const sharedModules = [
   '../labs/heartbeat/heartbeat-texts.js',
   '../labs/lab-header.js',
   '../runs/other-run.js',
+  '../runs/run-store.js',
   '../shop/basket.js',
   '../shop/orders.js',
   '../shop/texts.js',
@@ -52,6 +53,13 @@ const sharedModules = [
   ...['causal-order', 'lanes', 'measure', 'timeline'].map((name) => `#protocols/trace/${name}.js`),
 ];
 
+/** Screens that a talk shows together. They share most of their words, so they compress better as one chunk. */
+const talkScreens = [
+  'present/talk-screen.tsx',
+  'stages/stages-screen.tsx',
+  'stages/grow/grow-screen.tsx',
+].map((name) => join(root, source, name));
+
 /** An esbuild plugin that rewrites imports to shrink the page that the console's server delivers. */
 const smallerPage = {
   name: 'smaller-page',
@@ -63,10 +71,14 @@ const smallerPage = {
       // Make every screen import the whole shell (the page's frame in shell/), which the browser loads anyway. esbuild
       // groups modules into chunks by the screens that import them. So the shell becomes one chunk, instead of a dozen
       // small chunks that compress badly.
-      const shell = `import ${JSON.stringify(join(root, source, 'shell/app.tsx'))};`;
+      const companions = [
+        join(root, source, 'shell/app.tsx'),
+        ...(talkScreens.includes(path) ? talkScreens : []),
+      ];
+      const imports = companions.map((companion) => `import ${JSON.stringify(companion)};`).join('');
       const shared =
         basename(path) === 'app.tsx' ? sharedModules.map((name) => `import '${name}';`).join('') : '';
-      return { contents: lazyModule.test(path) ? shell + text : text + shared, loader: 'default' };
+      return { contents: lazyModule.test(path) ? imports + text : text + shared, loader: 'default' };
     }),
 };
 

@@ -44,7 +44,9 @@ async function measureFirstStart(commit: string, progress: Progress): Promise<nu
     const { stdout, stderr } = await promisify(execFile)('sh', [newMachine, cwd, ...command], { cwd });
     for (const step of stdout.match(/^✓.*/gm) ?? []) progress.line(`  ${step}`);
     const seconds = Number(stderr.trim().split('\n').at(-1));
-    progress.line(`  npm start took ${seconds} s. The round's time also includes its preparation and removal.`);
+    progress.line(
+      `  npm start took ${seconds} s. The round's time also includes its preparation and removal.`,
+    );
     return seconds;
   } finally {
     rmSync(cwd, { recursive: true, force: true });

@@ -190,6 +190,39 @@ it('a repair restores the shipment if the customer spends the points after the r
 });
 
 it.each([
+  ['incomplete', 0],
+  ['committed', 100],
+])(
+  'after a crash between two undos, a repair restores the shipment, and ends as %s',
+  async (result, topUp) => {
+    const [gid] = await placeUnpaid(1);
+    await spendMoney();
+    // The state that a coordinator leaves if it dies after its first undo.
+    await defineHandler(bookShipment).undo(shipping, { gid, branch: 3 });
+    await changePoints(points, -1);
+    const raise = 'balance_minor = balance_minor + $2, opening_balance_minor = opening_balance_minor + $2';
+    await query(shop.account, `UPDATE account.accounts SET ${raise} WHERE id = $1`, customer, topUp);
+    expect((await sums()).shipped).toBe(0);
+    expect([await repair(gid), await sums()]).toEqual([
+      result,
+      { confirmed: 2, taken: 2, shipped: 1, points: 0, balance: 0 },
+    ]);
+  },
+);
+
+it('the retry of an interrupted repair lists what is left, instead of promising that nothing has changed', async () => {
+  const [gid] = await placeUnpaid(1);
+  await spendMoney();
+  await changePoints(points, -1);
+  await expect(new RepairTransaction(books, coordinators, gid).run(false, true)).rejects.toMatchObject({
+    code: 'repair-incomplete',
+    message: expect.stringMatching(
+      /add what is missing \(account: insufficient-funds\).*Left to undo it: inventory/,
+    ),
+  });
+});
+
+it.each([
   ['refuses', async () => refuse('points-spent')],
   ['throws', () => Promise.reject(new Error('points-spent'))],
 ])('a repair is refused with the reason if the undo of an added service %s', async (_, undo) => {

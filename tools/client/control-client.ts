@@ -88,8 +88,8 @@ export class ControlClient {
   }
 
   /** @throws Failure with the code `repair-refused`, whose message says what a person has to decide */
-  async repair(gid: string, isDryRun = false): Promise<Repair> {
-    const path = `/control/transactions/${encodeURIComponent(gid)}/repair`;
+  async repair(gid: string, isDryRun = false, isRetry = false): Promise<Repair> {
+    const path = `/control/transactions/${encodeURIComponent(gid)}/repair${isRetry ? '?isRetry=true' : ''}`;
     const call = { method: isDryRun ? 'GET' : 'POST', path, timeoutMs: repairTimeoutMs };
     const failure = `The transaction ${gid} could not be ${isDryRun ? 'examined' : 'repaired'}`;
     const answer = await this.admin.request(call, repairSchema.or(problemSchema), failure, [409]);

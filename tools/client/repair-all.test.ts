@@ -61,9 +61,10 @@ test.each([
 ])('with two retries, the failures %j end as %s', async (codes, result) => {
   const shop = newShop(1);
   let attempts = 0;
-  const repair = async (gid) => {
+  const repair = async (gid, _isDryRun, isRetry) => {
     if (codes.length === attempts) return shop.repair(gid);
-    const code = codes[attempts++];
+    const given = codes[attempts++];
+    const code = isRetry && given === 'repair-refused' ? 'repair-incomplete' : given;
     const ending = code === undefined ? { loss: 'lost' } : { code, status: errorCodes[code].http };
     throw new Failure('why', { answer: { ...ending, ...classify(ending) } });
   };

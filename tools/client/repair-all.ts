@@ -23,6 +23,8 @@ export interface RepairOptions {
   readonly isDryRun?: boolean | undefined;
   /** Default: about 30 s in total. */
   readonly pausesMs?: readonly number[];
+  /** Gets the result of each transaction as soon as it is known. */
+  readonly onResult?: ((outcome: RepairOutcome) => void) | undefined;
 }
 
 /** After `refused`, nothing has changed. After `incomplete`, the detail says what is left. */
@@ -56,23 +58,18 @@ export async function repairOne(
   let mayHaveBegun = false;
   const attempt = async (): Promise<RepairOutcome> => {
     try {
-      return await control.repair(gid, options.isDryRun);
+      return await control.repair(gid, options.isDryRun, mayHaveBegun);
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       const { code, message: detail } = error;
       if (code === 'repair-incomplete') return { gid, result: 'incomplete', detail };
-      if (code === 'repair-refused' && !mayHaveBegun) return { gid, result: 'refused', detail };
-      if (code === 'repair-refused')
-        return { gid, result: 'incomplete', detail: `${detail} ${afterInterruption}` };
+      if (code === 'repair-refused') return { gid, result: 'refused', detail };
       mayHaveBegun ||= options.isDryRun !== true && error.answer?.outcome !== 'failure';
       throw error;
     }
   };
   return withRetries(attempt, options);
 }
-
-const afterInterruption =
-  'An interrupted attempt may have corrected some branches. Repair again to continue.';
 
 /** Repairs the transactions one after the other, so that the oldest gets scarce money or stock, as the dry run predicts. */
 export async function repairEach(
@@ -85,7 +82,9 @@ export async function repairEach(
     // After a failure, further retries would only multiply the wait for a shop that is down.
     const ofRepair = repairs.at(-1)?.result === 'failed' ? { ...options, pausesMs: [] } : options;
     const failed = ({ message }: Error): RepairOutcome => ({ gid, result: 'failed', detail: message });
-    repairs.push(await repairOne(control, gid, ofRepair).catch(failed));
+    const outcome = await repairOne(control, gid, ofRepair).catch(failed);
+    options.onResult?.(outcome);
+    repairs.push(outcome);
   }
   return repairs;
 }
@@ -105,6 +104,7 @@ export async function repairAll(
     const predict = (): Promise<RepairOutcome[]> =>
       control.predictRepairs(gids.slice(0, maxPredictedRepairs));
     if (gids.length > 0) repairs.push(...(await withRetries(predict, options)));
+    for (const outcome of repairs) options.onResult?.(outcome);
     const isPartial =
       gids.length > repairs.length || verdict.laws.some(({ orders = 0 }) => orders > gids.length);
     return { repairs, violated: violatedNames(verdict), isPartial };

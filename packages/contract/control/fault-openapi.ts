@@ -126,7 +126,10 @@ const transactionPaths: PathItems = {
       admin: true,
       body: newRepairDryRunSchema,
       answers: {
-        200: { description: 'A result for each transaction, in order', schema: repairDryRunSchema },
+        200: {
+          description: 'The results in order; of only the first transactions if time runs out',
+          schema: repairDryRunSchema,
+        },
       },
       problems: [...admin, 'validation-failed', 'repair-refused', 'upstream-unavailable'],
     },
@@ -149,7 +152,15 @@ const transactionPaths: PathItems = {
     post: {
       summary: 'Repair a transaction whose branches have different outcomes',
       admin: true,
-      parameters: [gidParameter],
+      parameters: [
+        gidParameter,
+        {
+          name: 'isRetry',
+          in: 'query',
+          description:
+            '`true` after an attempt with an unknown outcome. A refusal then lists what is left, as `repair-incomplete`.',
+        },
+      ],
       answers: {
         200: {
           description: 'Result of the repair',

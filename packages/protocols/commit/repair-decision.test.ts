@@ -2,11 +2,12 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { decideRepair, decideWithoutRehearsal } from './repair-decision.js';
 
-const right = { differences: [], doubts: [], refusals: [], fallibleBranches: [] };
+const right = { differences: [], doubts: [], refusals: [], fallibleBranches: [], undoneBranches: [] };
 const possible = { ...right, differences: ['a change'], fallibleBranches: [1] };
 const short = { ...possible, refusals: ['no money'] };
 const doubtful = { ...possible, doubts: ['a doubt'] };
-const rehearsals = { right, possible, short, doubtful };
+const undone = { ...short, undoneBranches: [1] };
+const rehearsals = { right, possible, short, doubtful, undone };
 
 const decide = (facts, ofDirections) => decideWithoutRehearsal(facts) ?? decideRepair(facts, ofDirections);
 
@@ -20,6 +21,9 @@ test.each([
   ['CONFIRMED', 'commit', 'differs', 'short', 'doubtful', 'refuse'],
   ['CONFIRMED', 'commit', 'differs', 'doubtful', 'possible', 'refuse'],
   ['CONFIRMED', 'commit', 'differs', 'right', 'possible', 'refuse'],
+  ['CONFIRMED', 'commit', 'differs', 'undone', 'possible', 'undo'],
+  ['CONFIRMED', 'commit', 'differs', 'undone', 'doubtful', 'restore'],
+  ['CONFIRMED', 'commit undoing', 'differs', 'undone', 'doubtful', 'refuse'],
   ['CONFIRMED', 'abort', 'differs', 'possible', 'possible', 'undo'],
   ['CONFIRMED', 'commit undoing', 'differs', 'possible', 'possible', 'undo'],
   ['CONFIRMED', 'commit diverged', 'agrees', 'right', 'possible', 'complete'],

@@ -24,6 +24,8 @@ export interface Rehearsal {
   readonly refusals: readonly string[];
   /** The branches whose change can still fail, because it depends on data that customers change. */
   readonly fallibleBranches: readonly number[];
+  /** The branches that refuse their work because a repair has undone them. */
+  readonly undoneBranches: readonly number[];
 }
 
 export type Direction = 'complete' | 'undo';
@@ -38,11 +40,15 @@ export interface RepairPlan {
    * status changes too. If a fallible branch then fails, the coordinator reverts the earlier changes.
    */
   readonly changesStatus: boolean;
+  /** If there are any, the coordinator only reverts the undo of these branches, and stops. */
+  readonly restoredBranches: number[];
 }
 
 export type RepairDecision =
   | { readonly action: 'nothing' }
   | { readonly action: 'refuse'; readonly reasons: readonly string[] }
+  /** A crash has interrupted an undo that can no longer end, so the undone branches get their work back. */
+  | { readonly action: 'restore'; readonly reasons: readonly string[]; readonly plan: RepairPlan }
   | { readonly action: Direction; readonly changes: readonly string[]; readonly plan: RepairPlan };
 
 const nothing: RepairDecision = { action: 'nothing' };
@@ -69,7 +75,13 @@ export function decideRepair(facts: RepairFacts, rehearsals: Rehearsals): Repair
   const whyNotCompleted = isPromised ? complete.refusals : [];
 
   const doubts = [...(isPromised ? complete.doubts : []), ...(action === 'undo' ? undo.doubts : [])];
-  if (doubts.length > 0) return refuse(...whyNotCompleted, ...doubts);
+  if (doubts.length > 0) {
+    const restoredBranches = isPromised && facts.status === 'CONFIRMED' ? [...complete.undoneBranches] : [];
+    const plan = { fallibleBranches: [], changesStatus: false, restoredBranches };
+    if (restoredBranches.length > 0) return { action: 'restore', reasons: doubts, plan };
+    const advice = `To let a repair complete it, add what is missing (${whyNotCompleted.join(', ')})`;
+    return refuse(...doubts, ...(whyNotCompleted.length > 0 ? [advice] : []));
+  }
 
   const { differences, fallibleBranches } = rehearsals[action];
   if (differences.length === 0 && !awaitsRepair(facts))
@@ -81,6 +93,7 @@ export function decideRepair(facts: RepairFacts, rehearsals: Rehearsals): Repair
   const plan = {
     fallibleBranches: action === 'complete' ? ascending : ascending.toReversed(),
     changesStatus: facts.status === (action === 'complete' ? 'REJECTED' : 'CONFIRMED'),
+    restoredBranches: [],
   };
   return { action, changes: [...whyNotCompleted, ...differences], plan };
 }

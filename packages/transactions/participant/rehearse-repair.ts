@@ -6,6 +6,7 @@ import type {
   RehearseSequenceRequest,
 } from '#generated/tristate/audit/v1/audit.js';
 import { fromWire } from '../branches/formats.js';
+import { undoneCode } from './branch-message.js';
 import type { BranchRepair, RehearsalStep } from './branch-repairs.js';
 import type { Participant } from './participant.js';
 
@@ -77,13 +78,14 @@ async function findStrayWork(sql: Sql, branches: RehearsalStep['branches']): Pro
 }
 
 function toReply(branches: RehearsalStep['branches'], results: readonly BranchRepair[]): RehearseRepairReply {
+  const numbersOf = (matches: (result: BranchRepair | undefined) => boolean | undefined): number[] =>
+    branches.filter((_, index) => matches(results[index])).map(({ goal }) => goal.branch);
   return {
     differences: results.flatMap(({ difference }) => difference ?? []),
     doubts: results.flatMap(({ doubts }) => doubts),
     refusals: results.flatMap(({ refusal }) => refusal ?? []),
-    fallibleBranches: branches
-      .filter((_, index) => results[index]?.isFallible)
-      .map(({ goal }) => goal.branch),
+    fallibleBranches: numbersOf((result) => result?.isFallible),
+    undoneBranches: numbersOf((result) => result?.refusal === undoneCode),
     isUnproven: results.some(({ isUnproven }) => isUnproven),
   };
 }

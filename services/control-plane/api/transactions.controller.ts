@@ -1,4 +1,4 @@
-import { Body, Controller, Get, HttpCode, Inject, Param, Post, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Inject, Param, Post, Query, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
@@ -60,8 +60,11 @@ export class TransactionsController {
 
   @Post('transactions/:gid/repair')
   @HttpCode(200)
-  async repair(@Param('gid', { schema: gidSchema }) gid: string): Promise<object> {
-    const repaired = await this.turns.use(() => this.repairOf(gid).run(false));
+  async repair(
+    @Param('gid', { schema: gidSchema }) gid: string,
+    @Query('isRetry') isRetry?: string,
+  ): Promise<object> {
+    const repaired = await this.turns.use(() => this.repairOf(gid).run(false, isRetry === 'true'));
     this.control.audit.add('admin', 'transaction-repaired', { gid, ...repaired });
     return { gid, ...repaired };
   }

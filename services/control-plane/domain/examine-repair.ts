@@ -109,6 +109,7 @@ export function combine(replies: Replies): Rehearsal {
     doubts: collect('doubts'),
     refusals: collect('refusals'),
     fallibleBranches: changing.flatMap(([, reply]) => reply.fallibleBranches),
+    undoneBranches: changing.flatMap(([, reply]) => reply.undoneBranches),
   };
 }
 

@@ -11,9 +11,12 @@ import { announce } from './repair-transaction.js';
 type PredictedRepair = z.infer<typeof predictedRepairSchema>;
 
 const maxConcurrentExaminations = 4;
+/** Leaves time for the sequences before nginx ends the request. */
+const maxExaminingMs = 60_000;
 
 /**
- * Returns the results that the repairs would have if they ran in the order of `gids`. It changes nothing.
+ * Returns the results that the repairs would have if they ran in the order of `gids`. It changes nothing. If time runs
+ * out, it returns the results of only the first transactions.
  *
  * Repairs compete: if two unpaid orders have money for one, each order alone could be completed, but only the first
  * will be. So the services rehearse all decisions as a sequence. If that changes a decision, then the later repairs
@@ -25,9 +28,12 @@ export async function predictRepairs(
   gids: readonly string[],
 ): Promise<PredictedRepair[]> {
   const permits = new Semaphore(maxConcurrentExaminations);
-  const alone = await Promise.all(
-    gids.map((gid) => permits.use(() => examine(books, log, gid)).catch((error) => unfinished(gid, error))),
-  );
+  const endsAtMs = performance.now() + maxExaminingMs;
+  const examineInTime = async (gid: string): Promise<(Examination | PredictedRepair)[]> =>
+    performance.now() < endsAtMs
+      ? [await examine(books, log, gid).catch((error) => unfinished(gid, error))]
+      : [];
+  const alone = (await Promise.all(gids.map((gid) => permits.use(() => examineInTime(gid))))).flat();
   let sequence = alone.filter((found) => 'decision' in found);
   for (let settled = 1; settled < sequence.length;) {
     const previous = sequence;

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { Problem } from '#contract/errors/problem.js';
 import type { Intent } from '#generated/tristate/transaction/v1/transaction.js';
 import { isUndoing, type RepairPlan } from '#protocols/commit/repair-decision.js';
-import { undoneCode } from '#transactions/participant/branch-message.js';
 import type { Books } from './check-invariants.js';
 import {
   combine,
@@ -43,27 +42,31 @@ export class RepairTransaction {
     private readonly gid: string,
   ) {}
 
-  /** @throws Problem `repair-refused` if nothing has changed, `repair-incomplete` after a change, or a passing failure */
-  async run(isDryRun: boolean): Promise<Repaired> {
+  /**
+   * @param mayHaveBegun true if the caller does not know what its previous request has changed
+   * @throws Problem `repair-refused` if nothing has changed, `repair-incomplete` after a change, or a passing failure
+   */
+  async run(isDryRun: boolean, mayHaveBegun = false): Promise<Repaired> {
     const { books, coordinator, gid } = this;
     const first = await examine(books, coordinator, gid);
     if (isDryRun) return announce(first);
     let current = first;
-    let hasChanged = false;
+    let hasChanged = mayHaveBegun;
     for (let plans = 0; plans < maxPlans && 'plan' in current.decision; plans += 1) {
-      const { action, plan, changes } = current.decision;
-      const status = action === 'complete' ? 'CONFIRMED' : 'REJECTED';
-      const execution = await coordinator.repair(gid, { ...current.intent, status }, plan);
+      const { decision } = current;
+      const status = decision.action === 'undo' ? 'REJECTED' : 'CONFIRMED';
+      const execution = await coordinator.repair(gid, { ...current.intent, status }, decision.plan);
       if (execution === 'nothing-to-repair') throw stillOpen();
-      if (execution === resultOf[action]) {
-        const { differences, doubts } = combine(await rehearse(books, current, action));
+      if (decision.action !== 'restore' && execution === resultOf[decision.action]) {
+        const { differences, doubts } = combine(await rehearse(books, current, decision.action));
         if (differences.length === 0 && !(await readEnded(books, coordinator, gid)).facts.differs)
-          return { result: execution, detail: [...changes, ...doubts].join('; ') };
+          return { result: execution, detail: [...decision.changes, ...doubts].join('; ') };
       }
       current = await examine(books, coordinator, gid);
       hasChanged ||= execution !== 'not-begun' || !isDeepStrictEqual(findLeft(current), findLeft(first));
     }
-    if ('plan' in current.decision) throw incomplete(current, ['Each plan has failed after its rehearsal']);
+    if ('changes' in current.decision)
+      throw incomplete(current, ['Each plan has failed after its rehearsal']);
     return announce(current, hasChanged);
   }
 }
@@ -74,21 +77,13 @@ export class RepairTransaction {
  * @throws Problem for a refusal: `repair-incomplete` if this or an earlier repair has begun, and else `repair-refused`
  */
 export function announce(examination: Examination, hasChanged = false): Repaired {
-  const { decision } = examination;
+  const { decision, facts } = examination;
   if (decision.action === 'nothing') return { result: 'nothing-to-repair', detail: '' };
-  if (decision.action !== 'refuse')
+  if ('changes' in decision)
     return { result: resultOf[decision.action], detail: decision.changes.join('; ') };
   const reasons = [...new Set(decision.reasons)];
-  if (hasChanged || isPartlyUndone(examination)) throw incomplete(examination, reasons);
+  if (hasChanged || isUndoing(facts) || decision.action === 'restore') throw incomplete(examination, reasons);
   throw new Problem('repair-refused', `${reasons.join('. ')}.`);
-}
-
-/** The fallible branches are undone before the log records the undo, so their fences count too. */
-function isPartlyUndone({ facts, replies }: Examination): boolean {
-  const hasUndoneBranch = [...(replies?.complete.values() ?? [])].some(({ refusals }) =>
-    refusals.includes(undoneCode),
-  );
-  return isUndoing(facts) || (hasUndoneBranch && !facts.logged.has('repaired'));
 }
 
 /** Returns the changes that each direction still needs. */
@@ -100,7 +95,7 @@ function findLeft({ replies }: Examination): (readonly string[])[] {
 
 function incomplete(examination: Examination, reasons: readonly string[]): Problem {
   const [toComplete = [], toUndo = []] = findLeft(examination);
-  const canComplete = !isPartlyUndone(examination) && examination.facts.status === 'CONFIRMED';
+  const canComplete = !isUndoing(examination.facts) && examination.facts.status === 'CONFIRMED';
   const sentences = [
     ...reasons,
     ...(canComplete ? [`Left to complete it: ${toComplete.join('; ') || 'nothing'}`] : []),

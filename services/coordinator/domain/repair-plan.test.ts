@@ -27,6 +27,7 @@ function newOrder(given, isConfirmed) {
     const texts = (matches) => changing.filter(matches).map(() => 'text');
     return {
       differences: texts(() => true),
+      undoneBranches: [],
       refusals: texts(({ isShort, isSealed }) => isWanted && (isSealed || isShort === 'always')),
       doubts: texts(({ isAdded, isSpent }) => !isWanted && isAdded && isSpent === 'always'),
       fallibleBranches: changing

@@ -147,9 +147,11 @@ export class Repairs {
   private async follow(
     transaction: Transaction,
     phase: RepairPhase,
-    { fallibleBranches, changesStatus }: RepairPlan,
+    { fallibleBranches, changesStatus, restoredBranches }: RepairPlan,
     isUndoing: boolean,
   ): Promise<RepairResult> {
+    for (const branch of restoredBranches) await this.ask(transaction, branch, 'redo', undoneCode);
+    if (restoredBranches.length > 0) return 'stopped';
     const changed: number[] = [];
     for (const branch of fallibleBranches) {
       if ((await this.ask(transaction, branch, phase)) !== 'done') {

@@ -2,11 +2,11 @@ import type { Command } from 'commander';
 
 import type { ControlClient } from '#client/control-client.js';
 import { plainName } from '#input/names.js';
-import { isUnfinished, repairAll, repairOne } from '#client/repair-all.js';
+import { isUnfinished, repairAll, repairOne, type RepairOutcome } from '#client/repair-all.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
-import { countResults, describeRepairs } from '../reports/describe-repairs.js';
+import { countResults, newRepairDescriber } from '../reports/describe-repairs.js';
 import { noTransactionNamed } from '../reports/advise-repair.js';
 import { describeHolds, describeMissing } from '../reports/describe-verdict.js';
 import { hasColour } from '../status-line.js';
@@ -70,22 +70,27 @@ async function repair(gid: string | undefined, _: unknown, command: Command): Pr
   const outcome = await repairOne(control, gid, { isDryRun: dryRun });
   if (json) printJson({ ...outcome, dryRun });
   else
-    process.stdout.write(`${describeRepairs([outcome], { isDryRun: dryRun, hasIds: false }).join('\n')}\n`);
+    process.stdout.write(`${newRepairDescriber({ isDryRun: dryRun, hasIds: false })(outcome).join('\n')}\n`);
   if (!json && outcome.result === 'nothing-to-repair') process.stderr.write(onlyStoredRecords);
   process.exitCode = isUnfinished(outcome) ? 1 : 0;
 }
 
 async function repairEverything(control: ControlClient, { json, dryRun }: RepairFlags): Promise<void> {
-  const { repairs, violated, isPartial } = await repairAll(control, { isDryRun: dryRun });
-  const lines = describeRepairs(repairs, { isDryRun: dryRun });
-  if (lines.length === 0) lines.push(violated.length === 0 ? 'nothing-to-repair' : noTransactionNamed);
+  const describe = newRepairDescriber({ isDryRun: dryRun });
+  const print = (outcome: RepairOutcome): void =>
+    void process.stdout.write(`${describe(outcome).join('\n')}\n`);
+  const { repairs, violated, isPartial } = await repairAll(control, {
+    isDryRun: dryRun,
+    onResult: json ? undefined : print,
+  });
+  const lines = repairs.length > 0 ? [] : [violated.length === 0 ? 'nothing-to-repair' : noTransactionNamed];
   if (repairs.length > 1) lines.push('', countResults(repairs, dryRun));
   if (isPartial)
     lines.push(`The dry run covers only the oldest ${repairs.length} transactions. The repair does all.`);
   lines.push(...violated.map((name) => `${dryRun ? 'Violated now' : 'Still violated'}: ${name}`));
   if (violated.length > 0) lines.push('For the details: npx tristate verify');
   if (json) printJson({ repairs, violated, dryRun, ...(isPartial && { isPartial }) });
-  else process.stdout.write(`${lines.join('\n')}\n`);
+  else process.stdout.write(lines.map((line) => `${line}\n`).join(''));
   if (!json && repairs.length === 0 && violated.length === 0) process.stderr.write(onlyStoredRecords);
   process.exitCode = violated.length > 0 || repairs.some(isUnfinished) ? 1 : 0;
 }

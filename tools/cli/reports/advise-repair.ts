@@ -1,6 +1,6 @@
 import type { ControlClient, Verdict } from '#client/control-client.js';
 import { repairEach, violatingGids } from '#client/repair-all.js';
-import { describeRepairs } from './describe-repairs.js';
+import { newRepairDescriber } from './describe-repairs.js';
 
 /** More transactions get one command for all. */
 const maxCommands = 5;
@@ -40,12 +40,11 @@ export async function adviseRepair(
   const outcomes = await repairEach(control, sample, { isDryRun: true, pausesMs: [500, 2_000] });
   const repairable = outcomes.filter(({ result }) => result === 'committed' || result === 'undone');
   const agree = 'Its branches agree, so a repair would change nothing.';
-  const obstacles = describeRepairs(
-    outcomes
-      .filter((outcome) => !repairable.includes(outcome))
-      .map((outcome) => ({ ...outcome, detail: outcome.detail || agree })),
-    { isDryRun: true },
-  ).map((line) => `  ${line}`);
+  const obstacles = outcomes
+    .filter((outcome) => !repairable.includes(outcome))
+    .map((outcome) => ({ ...outcome, detail: outcome.detail || agree }))
+    .flatMap(newRepairDescriber({ isDryRun: true }))
+    .map((line) => `  ${line}`);
   const commands = isLong ? ['--all'] : repairable.map(({ gid }) => gid);
   const lines = [...list];
   if (obstacles.length > 0)

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { countResults, describeRepairs } from './describe-repairs.js';
+import { countResults, newRepairDescriber } from './describe-repairs.js';
 
 const repairs = [
   { gid: 'a', result: 'committed', detail: 'account: debit; inventory: take' },
@@ -10,13 +10,13 @@ const repairs = [
 ] as const;
 
 test('prints the explanation of a refusal once, and all that is left of an incomplete repair', () => {
-  expect(describeRepairs(repairs, {})).toEqual([
+  expect(repairs.flatMap(newRepairDescriber({}))).toEqual([
     'a  committed',
     '  account: debit',
     '  inventory: take',
     'b  refused: Card 1 is spent.',
     '  Decide it.',
-    'c  refused: for a reason given above',
+    'c  refused: as for b',
     'd  refused: Card 2 is spent.',
     'e  incomplete: Card 2 is spent.',
     '  Left to undo it: debit.',

@@ -5,24 +5,22 @@ interface Style {
   readonly hasIds?: boolean;
 }
 
-/** Returns the lines for the results of repairs. An explanation that several results share is printed only once. */
-export function describeRepairs(
-  repairs: readonly RepairOutcome[],
-  { isDryRun, hasIds = true }: Style,
-): string[] {
-  const printed = new Set<string>();
-  return repairs.flatMap((repair) => {
+/** Returns a function that gives the lines for each result. An explanation that several results share appears once. */
+export function newRepairDescriber({ isDryRun, hasIds = true }: Style): (repair: RepairOutcome) => string[] {
+  const gidBySentence = new Map<string, string>();
+  return (repair) => {
     const { gid, result, detail } = repair;
     const head = `${hasIds ? `${gid}  ` : ''}${nameResult(result, isDryRun)}`;
     if (!isUnfinished(repair))
       return [head, ...(detail === '' ? [] : detail.split('; ').map((change) => `  ${change}`))];
     const sentences = detail.split(/(?<=\.) /);
     // What is left of an incomplete repair is always printed in full.
-    const fresh = sentences.filter((sentence) => result === 'incomplete' || !printed.has(sentence));
-    const [first = 'for a reason given above', ...others] = fresh;
-    for (const sentence of sentences) printed.add(sentence);
+    const fresh = sentences.filter((sentence) => result === 'incomplete' || !gidBySentence.has(sentence));
+    const earlier = gidBySentence.get(sentences[0] ?? '');
+    for (const sentence of fresh) gidBySentence.set(sentence, gid);
+    const [first, ...others] = fresh[0] === sentences[0] ? fresh : [`as for ${earlier}`, ...fresh];
     return [`${head}: ${first}`, ...others.map((sentence) => `  ${sentence}`)];
-  });
+  };
 }
 
 /** Returns a line such as `3 committed, 1 refused`. */

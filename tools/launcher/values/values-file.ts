@@ -24,8 +24,8 @@ export function parseValues(text: string, source: string): Layer {
     start.replaceAll('\u00a0', ' '),
   );
   const tidy = tidyYaml(spaced);
-  requireShortText(tidy, source);
   if (findDeepNesting(tidy) !== undefined) throw new Failure(`${source} is not valid YAML: ${tooDeep}.`);
+  requireShortText(tidy, source);
   const documents = parseAllDocuments(tidy, {
     version: '1.1',
     uniqueKeys: false,

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 
 import { hashFiles, listSources, readStamp, root } from './folders.mjs';
@@ -54,12 +54,33 @@ const allowImportCycles = (code) =>
     '(() => { try { return $1; } catch {} })()',
   );
 
-const decoratorMetadata = {
-  name: 'decorator-metadata',
+/** The path in an `import` or `export … from` statement, or in a call of `import`, if the path is relative. */
+const relativeImport =
+  /(?<=(?:^(?:import|export|\})[^'"`\n]*\bfrom |^import |\bimport\()['"])\.\.?(?:\/[^'"\n]*)?(?=['"])/gm;
+
+/**
+ * Nest's generator writes `./cats.service` in a CommonJS project, but Node finds an ES module only by its whole name.
+ * @param {string} text of a TypeScript file
+ * @param {string} path of that file
+ */
+export function addImportEndings(text, path) {
+  return text.replaceAll(relativeImport, (name, offset) => {
+    if (/\.([cm]?js|json)$/.test(name)) return name;
+    const exists = (ending) => existsSync(join(dirname(path), `${name}${ending}`));
+    if (exists('.ts')) return `${name}.js`;
+    if (exists('/index.ts')) return `${name.replace(/\/$/, '')}/index.js`;
+    // A statement may name a file that is about to be written. A call without a file is probably part of a string.
+    return text[offset - 2] === '(' ? name : `${name}.js`;
+  });
+}
+
+const nestSources = {
+  name: 'nest-sources',
   setup({ onLoad }) {
     onLoad({ filter: /\.ts$/ }, ({ path }) => {
-      const contents = translateDecorators(readFileSync(path, 'utf8'), path);
-      return contents === undefined ? undefined : { contents, loader: 'js' };
+      const text = addImportEndings(readFileSync(path, 'utf8'), path);
+      const translated = translateDecorators(text, path);
+      return { contents: translated ?? text, loader: translated === undefined ? 'ts' : 'js' };
     });
   },
 };
@@ -97,6 +118,6 @@ function compileBatch(entryPoints) {
     sourcemap: true,
     sourcesContent: false,
     logLevel: 'silent',
-    plugins: [decoratorMetadata],
+    plugins: [nestSources],
   });
 }

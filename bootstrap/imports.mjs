@@ -9,10 +9,6 @@ const importPattern = /(?:\bfrom|\bimport|\.resolve(?=\(['"]#))\s*\(?\s*['"]([.#
 /** The imports of each module that this process has read. A build asks for the same modules dozens of times. */
 const known = new Map();
 
-/** The bundler also accepts an import without its ending, as Nest's generator writes it in a CommonJS project. */
-const withEnding = (path) =>
-  /\.m?js$/.test(path) ? [path] : [path, `${path}.js`, posix.join(path, 'index.js')];
-
 /** These files and all modules of the build that they import, directly or not, as sorted paths. */
 export function withImports(entries) {
   const { imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -36,7 +32,7 @@ export function withImports(entries) {
     const version = `${file.ctimeMs} ${file.size} ${aliasesChangedAtMs}`;
     if (known.get(path)?.version !== version) {
       const matches = [...readFileSync(join(root, path), 'utf8').matchAll(importPattern)];
-      known.set(path, { version, imported: matches.flatMap(([, name]) => withEnding(fileOf(path, name))) });
+      known.set(path, { version, imported: matches.map(([, specifier]) => fileOf(path, specifier)) });
     }
     waiting.push(...known.get(path).imported);
   }

@@ -95,7 +95,8 @@ function fromFramework(thrown: unknown): ErrorResponse | undefined {
 /** Like Nest, accepts the errors of the library http-errors, and plain objects with `statusCode` and `message`. */
 function toHttpException(error: unknown): HttpException | undefined {
   if (isFastifyError(error) || !BaseExceptionFilter.prototype.isHttpError(error)) return undefined;
-  const isHidden = 'expose' in error && error.expose === false;
+  // As in http-errors, the message of a server's error is private by default. It may come from a library's client.
+  const isHidden = 'expose' in error ? error.expose === false : error.statusCode >= 500;
   return new HttpException(isHidden ? {} : error.message, error.statusCode);
 }
 

@@ -50,6 +50,7 @@ const errors = {
   hairball: () => new HairballError(),
   custom: () => new NoMoreLivesException(),
   plain: () => ({ statusCode: 409, message: 'No milk' }),
+  foreign: () => ({ statusCode: 503, message: 'secret' }),
   hidden: () => Object.assign(new Error('secret'), { statusCode: 503, status: 503, expose: false }),
   bug: () => new TypeError('secret'),
   wrapped: () =>

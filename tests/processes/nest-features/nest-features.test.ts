@@ -2,11 +2,10 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import * as nest from '@nestjs/common';
-import { withImports } from '#bootstrap/imports.mjs';
 import { errorCodes } from '#contract/errors/codes.js';
 import { promisesNoEffect } from '#contract/errors/outcome.js';
 import { findFreePorts } from '#launcher/ports.js';
@@ -199,6 +198,7 @@ describe.each([
       ['custom', problem(410, 'gone', { detail: 'All nine are used' })],
       ['plain', problem(409, 'conflict', { detail: 'No milk' })],
       ['hidden', problem(503, 'service-unavailable')],
+      ['foreign', problem(503, 'service-unavailable')],
       ['bug', problem(500, 'internal')],
       ['wrapped', problem(500, 'internal')],
       ['unserializable', problem(500, 'internal')],
@@ -316,15 +316,27 @@ describe.each([
   });
 });
 
-it('bundles again after a change in a file that is imported without its ending', () => {
+it('runs imports that have no ending', () => {
   const folder = newTempFolder();
   mkdirSync(join(folder, 'dto'));
-  const files = {
-    'cats.service.js': '',
-    'dto/index.js': '',
-    'main.js': "import './cats.service'; import './dto';",
-  };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const pathOf = (name: string) => relative(repositoryRoot, join(folder, name));
-  expect(withImports([pathOf('main.js')])).toEqual(Object.keys(files).map(pathOf));
+  writeFileSync(join(folder, 'dto/index.ts'), '');
+  const source = (cats: string, dto: string) =>
+    [
+      `import { Cats } from '${cats}';`,
+      `export {\n  Dto,\n} from '${dto}';`,
+      `import '${cats}';`,
+      "const url = './dto';",
+    ].join('\n');
+  const script = `import { addImportEndings } from './bootstrap/compile.mjs';
+    process.stdout.write(addImportEndings(...process.argv.slice(1)));`;
+  const args = [
+    '--input-type=module',
+    '--eval',
+    script,
+    source('./cats.service', './dto'),
+    join(folder, 'main.ts'),
+  ];
+  expect(execFileSync(process.execPath, args, { cwd: repositoryRoot, encoding: 'utf8' })).toBe(
+    source('./cats.service.js', './dto/index.js'),
+  );
 });

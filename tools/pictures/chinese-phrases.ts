@@ -51,7 +51,7 @@ const phrases: readonly (readonly [english: string | RegExp, chinese: string])[]
   ['every route answers rightly', '每条路由都给出正确的响应'],
   [/^a wrong answer on (.+)/, '$1 给出了错误的响应'],
   [/^a new version hangs on (.+)/, '新版本在 $1 上挂起'],
-  [/^(.+) has given (\d+) of (\d+) right answers on (.+)/, '$1 在 $4 上给出了 $2 个正确响应，需要 $3 个'],
+  [/^(.+) still needs (\d+) of (\d+) right answers on (.+)/, '$1 在 $4 上需要 $3 个正确响应，还差 $2 个'],
   [/^(“.+”) from (.+) on ((?:GET|POST) .+)/, '$2 在 $3 上返回$1'],
   ['an invariant is broken', '有不变量被破坏'],
   ['all hold in a round', '有一轮全部成立'],

@@ -196,7 +196,7 @@ function judgeRoutes(
     return holds(`${checks.length} checks of ${new Set(checks.map(({ route }) => route)).size} routes`);
   const who = gap.version === undefined ? 'the shop' : nameOf(gap.version);
   return undecided(
-    `${who} has given ${gap.answers} of ${gap.needed} right answers on ${describeCheck(gap.check)}`,
+    `${who} still needs ${gap.needed - gap.answers} of ${gap.needed} right answers on ${describeCheck(gap.check)}`,
   );
 }
 

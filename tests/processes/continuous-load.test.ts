@@ -10,7 +10,7 @@ jest.setTimeout(120_000);
 const intervalMs = 50;
 let validToken;
 let load;
-/** The options of each run of the load tester, with a function that kills it. */
+/** The options of each run of the load tester that has started, with a function that kills it. */
 let senders;
 const server = createServer((request, response) =>
   response.writeHead(request.headers.authorization === validToken ? 200 : 401).end(),
@@ -35,8 +35,11 @@ beforeEach(async () => {
   };
   const send = (asked, options) => {
     const killing = new AbortController();
-    senders.push({ ...options, kill: () => killing.abort() });
-    return runLoad(asked, { ...options, signal: AbortSignal.any([options.signal, killing.signal]) });
+    const onStart = (beginsAtEpochMs) => {
+      options.onStart(beginsAtEpochMs);
+      senders.push({ ...options, kill: () => killing.abort() });
+    };
+    return runLoad(asked, { ...options, onStart, signal: AbortSignal.any([options.signal, killing.signal]) });
   };
   load = new ContinuousLoad(plan, { send, logIn: async () => [`Authorization: ${validToken}`] });
   await load.start();

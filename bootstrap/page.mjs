@@ -34,7 +34,6 @@ const sharedModules = [
   '../labs/heartbeat/heartbeat-texts.js',
   '../labs/lab-header.js',
   '../runs/other-run.js',
-  '../runs/run-store.js',
   '../shop/basket.js',
   '../shop/orders.js',
   '../shop/texts.js',

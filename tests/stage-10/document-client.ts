@@ -54,6 +54,7 @@ export class DocumentClient {
 export async function callEveryOperation(api) {
   const gid = await actAsCustomer(api);
   await api.call('postControlTransactionsByGidRepair', { gid });
+  await api.call('postControlRepairDryRuns', { body: { gids: [gid] } });
   const ttlMs = 60_000;
   const unused = { correlationId: 'no-request', ttlMs };
   const fault = await api.call('postControlFaults', {

@@ -1,6 +1,6 @@
 // Decides how to repair one transaction. The control plane reads the facts, rehearses, and carries the decision out.
 
-/** What the services and the coordinator's log say about a transaction that has ended. */
+/** The state of a transaction that has ended, according to the services and the coordinator's log. */
 export interface RepairFacts {
   /** The status at the service that began the transaction, or `lost` if that service has no record of it. */
   readonly status: 'CONFIRMED' | 'REJECTED' | 'lost';

@@ -14,7 +14,7 @@ export function newRepairDescriber({ isDryRun, hasIds = true }: Style): (repair:
     if (!isUnfinished(repair))
       return [head, ...(detail === '' ? [] : detail.split('; ').map((change) => `  ${change}`))];
     const sentences = detail.split(/(?<=\.) /);
-    // What is left of an incomplete repair is always printed in full.
+    // An incomplete repair always lists all its remaining changes.
     const fresh = sentences.filter((sentence) => result === 'incomplete' || !gidBySentence.has(sentence));
     const earlier = gidBySentence.get(sentences[0] ?? '');
     for (const sentence of fresh) gidBySentence.set(sentence, gid);

@@ -55,7 +55,7 @@ export function listedModules(page: string): string[] {
   return page.split('\n').flatMap((line) => (line.startsWith('|') && line.match(/#[\w/-]+\.js/g)) || []);
 }
 
-/** Reads the exports of only those modules that the release's own docs/imports.md lists. */
+/** Reads the exports of only the modules that the release's own docs/imports.md lists. */
 export function readListedExports(commit: string): Exports {
   const listed = listedModules(
     execFileSync('git', ['show', `${commit}:docs/imports.md`], { encoding: 'utf8' }),

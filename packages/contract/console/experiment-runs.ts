@@ -5,7 +5,7 @@ import type { RunEvent } from './runs.js';
 
 type Words = Readonly<Record<'en' | 'zh', string>>;
 
-/** What an experiment does: its shop, load, events, variants and expectations, as sentences in both languages. */
+/** An experiment's shop, load, events, variants and expectations, as sentences in both languages. */
 export type StepsInWords = ReadonlyArray<{ readonly title: Words; readonly lines: readonly Words[] }>;
 
 /** An entry of `tristate run --list --json`. */

@@ -25,7 +25,7 @@ export class ProcessRoutesAdapter extends FastifyAdapter {
   }
 }
 
-/** Runs the middleware of an added service for all requests except those for the routes of the process. */
+/** Runs the middleware of an added service for all requests, except on the routes of the process. */
 export class AddedServiceAdapter extends FastifyAdapter {
   /**
    * Call this before `NestFactory.create`, which adds the hook that runs middleware.
@@ -64,7 +64,7 @@ function onlyForService(middleware: Middleware): Middleware {
  * Makes problem details the default response of Nest in this process. Nest calls `BaseExceptionFilter` if no filter
  * matches, and so does a filter that extends it. It would answer a `Problem` with 500, and Nest has no option to replace it.
  *
- * @returns a filter for `Problem` alone. As the last global filter, it precedes those of the service.
+ * @returns a filter for `Problem` alone. As the last global filter, it precedes the service's filters.
  */
 export function answerWithProblems(problems: ProblemFilter): ExceptionFilter {
   BaseExceptionFilter.prototype.catch = (error, host) => problems.catch(error, host);

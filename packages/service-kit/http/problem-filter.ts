@@ -79,7 +79,7 @@ function fromDatabase(error: unknown): Problem | undefined {
 }
 
 /**
- * The message of an `HttpException` is meant for the caller. Of any other error with a status, such as those of Fastify,
+ * The message of an `HttpException` is meant for the caller. Of any other error with a status, such as Fastify's errors,
  * only a status below 500 is shown.
  */
 function fromFramework(thrown: unknown): ErrorResponse | undefined {

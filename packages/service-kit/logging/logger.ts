@@ -29,7 +29,7 @@ export function createLogger(
 /** The parts of Nest that report each module and each route at the start. */
 const startContexts = /^(NestFactory|InstanceLoader|RoutesResolver|RouterExplorer|NestApplication)$/;
 
-/** Sends the messages of Nest's `Logger` to the process's logger. Those of Nest's own start have the level debug. */
+/** Sends the messages of Nest's `Logger` to the process's logger. Nest's start-up messages have the level debug. */
 export class NestLogger implements LoggerService {
   constructor(private readonly logger: Logger) {}
 

@@ -108,7 +108,7 @@ it('does not pass if more requests fail than --max-failed allows', async () => {
     `${tristateLine('down', '--state', shop().stateFolder)} && ${tristateLine(...shop().upArguments)}`,
     ['--state', shop().stateFolder, '--max-failed', '0%'],
   );
-  // On a starved machine, the failures may be those of the machine.
+  // On a starved machine, the machine itself may cause the failures.
   const isStarved = report.variants[0].trials[0].doubts.length > 0;
   const { verdict } = report.expectations.find((one) => one.text.startsWith('failure-rate'));
   expect(isStarved ? ['fails', 'undecided'] : ['fails']).toContain(verdict);

@@ -14,7 +14,7 @@ import { newTempFolder } from '../../run/temp-folder.js';
 
 const compiled = 'dist/tests/processes/nest-features/main.js';
 
-/** Bundles the service as the build bundles those in services/, and returns the file to run. */
+/** Bundles the service as the build bundles each folder of services/, and returns the file to run. */
 function bundle(): string {
   const folder = 'dist/bundle-of-tests/services';
   const script = `import { bundleServices } from './bootstrap/bundle.mjs';

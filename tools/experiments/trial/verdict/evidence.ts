@@ -1,4 +1,4 @@
-/** What the probation after a user's command has seen. All times use the clock of the load. */
+/** The observations of the probation after a user's command. All times use the clock of the load. */
 import type { Difference } from '#contract/console/experiment.js';
 import type { Cause, Ending } from '#contract/errors/outcome.js';
 import type { Observation } from '../../figures/observation.js';

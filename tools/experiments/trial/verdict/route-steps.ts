@@ -15,7 +15,7 @@ import type { Offer } from './shelf.js';
 import { absentSku, newCredentials, Shopper, type Transfer } from './shopper.js';
 import type { Question, Reply, Visit } from './visit.js';
 
-/** What a step works with. `rich` has placed an order and sent a transfer, and `poor` is a stranger to both. */
+/** The context of a step. `rich` has placed an order and sent a transfer, and `poor` is a stranger to both. */
 export interface Tour {
   readonly visit: Visit;
   readonly route: Route;

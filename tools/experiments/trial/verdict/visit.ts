@@ -21,7 +21,7 @@ export class Contradiction extends Error {
   }
 }
 
-/** What all test shoppers share. */
+/** The state that all test shoppers share. */
 export interface Surroundings {
   readonly shop: FrontDoorClient;
   readonly shelf: Shelf;

@@ -130,7 +130,7 @@ interface Beat {
 export interface Slide {
   readonly heading: string;
   readonly beats: readonly Beat[];
-  /** What the picture marks before the step, and after it. */
+  /** The marks in the picture before the step, and after it. */
   readonly pain: Callout | undefined;
   readonly gain: Callout | undefined;
   /** The names of the comparisons that the slide quotes. */

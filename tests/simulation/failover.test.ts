@@ -66,6 +66,26 @@ describe('a primary, its replicas and two instances of the database failover wit
     },
   );
 
+  it('never has two primaries, and loses nothing, although the services rest between their requests', () => {
+    for (const seed of seeds) {
+      const run = { seed, synchronous: 'flush', faults: true, hasSilences: true } as const;
+      expect(tellOf(run, runFailover(run))).toBe('');
+    }
+    const calm = { seed: 1, synchronous: 'none', faults: false } as const;
+    expect(runFailover({ ...calm, hasSilences: true }).probes).toBeLessThan(0.8 * runFailover(calm).probes);
+  });
+
+  it.each(['grace', 'waking'] as const)(
+    'detects the unsafe rule for the lease after a rest: %s',
+    (leaseRule) => {
+      const run = { synchronous: 'none', faults: true, hasSilences: true, leaseRule } as const;
+      const manySeeds = Array.from({ length: 100 }, (_, index) => index + 1);
+      expect(
+        manySeeds.some((seed) => runFailover({ seed, ...run }).broken?.includes('primary at once')),
+      ).toBe(true);
+    },
+  );
+
   it('never has two primaries, and works again, although the record is lost between two failovers', () => {
     for (const seed of seeds) {
       const run = { seed, synchronous: 'none', faults: true, recordLostAfterMs: 30_000 } as const;

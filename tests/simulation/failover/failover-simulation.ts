@@ -17,6 +17,8 @@ export interface FailoverRun {
   readonly faults: boolean;
   /** Time after which the record is lost between two failovers, and both instances restart. Default: never. */
   readonly recordLostAfterMs?: number;
+  /** Whether the services have long periods without requests. Default: false. */
+  readonly hasSilences?: boolean;
   /** Default: counted. */
   readonly leaseRule?: LeaseRule;
   /** Duration of the active instance's lease in the store. Default: as long as a promise. */
@@ -33,6 +35,8 @@ export interface FailoverOutcome {
   /** Acknowledged writes that a promotion has lost. */
   readonly lost: number;
   readonly promotions: number;
+  /** Number of times that the services have probed the servers. */
+  readonly probes: number;
   readonly happened: readonly string[];
 }
 
@@ -65,6 +69,9 @@ class FailoverSimulation {
   private nextFaultMs = 2_000;
   /** Chooses the jumps of clocks and the restarts of services, which coincide with the other faults. */
   private readonly upsets: Random;
+  private readonly silences: Random;
+  /** For each service, the end of its latest period without requests, and the end of the work that follows. */
+  private readonly periods = new Map<string, { silentUntilMs: number; busyUntilMs: number }>();
   private recordLostAfterMs: number;
   private ids = 0;
   private readonly acknowledged = new Set<number>();
@@ -76,6 +83,7 @@ class FailoverSimulation {
   constructor(private readonly options: FailoverRun) {
     this.random = new Random(options.seed, 1);
     this.upsets = new Random(options.seed, 3);
+    this.silences = new Random(options.seed, 4);
     this.recordLostAfterMs = options.recordLostAfterMs ?? Number.POSITIVE_INFINITY;
     const now = (): number => this.nowMs;
     this.mail = new Mail(new Random(options.seed, 2), now);
@@ -91,6 +99,7 @@ class FailoverSimulation {
       random: this.random,
       nowMs: now,
       isCut: (from: string, to: string) => this.isCut(from, to),
+      hasWork: (service: string) => this.hasWork(service),
       nextId: () => (this.ids += 1),
       believes: (_: string, server: SimulatedServer, epoch: number) => this.believes(server, epoch),
       acknowledged: (id: number) => void this.acknowledged.add(id),
@@ -122,7 +131,9 @@ class FailoverSimulation {
     while (this.nowMs < troubledMs + calmMs && this.broken === undefined) this.step();
     this.broken ??= this.complaint();
     const { acknowledged, lost, disk, broken, happened } = this;
-    return { broken, acknowledged: acknowledged.size, lost, promotions: disk.memory.epoch - 1, happened };
+    const probes = this.services.reduce((sum, service) => sum + service.probes, 0);
+    const promotions = disk.memory.epoch - 1;
+    return { broken, acknowledged: acknowledged.size, lost, promotions, probes, happened };
   }
 
   private step(): void {
@@ -139,6 +150,21 @@ class FailoverSimulation {
     const believed = new Set(this.services.flatMap(({ primary }) => primary ?? []));
     if (believed.size > 1)
       this.broken = `${[...believed].join(' and ')} are believed to be the primary at once`;
+    const { memory } = this.disk;
+    const late = this.services.find(({ epoch = Infinity }) => epoch < memory.epoch);
+    if (late !== undefined)
+      this.broken = `${late.name} trusts ${late.primary}, and ${memory.primary} is chosen: both are the primary at once`;
+  }
+
+  private hasWork(service: string): boolean {
+    if (this.options.hasSilences !== true || this.nowMs >= troubledMs) return true;
+    let period = this.periods.get(service);
+    if (period === undefined || this.nowMs >= period.busyUntilMs) {
+      const silentUntilMs = this.nowMs + this.silences.between(2_000, 15_000);
+      period = { silentUntilMs, busyUntilMs: silentUntilMs + this.silences.between(10, 1_000) };
+      this.periods.set(service, period);
+    }
+    return this.nowMs >= period.silentUntilMs;
   }
 
   private stepFailover(): void {

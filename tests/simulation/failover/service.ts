@@ -1,16 +1,17 @@
 import { LeaseWatch } from '#protocols/failover/lease-watch.js';
+import { ProbePace, probeTimings } from '#protocols/failover/probe-pace.js';
 import type { Random } from '../kernel/random.js';
 import type { Mail } from './mail.js';
 import type { SimulatedServer, StoredLease } from './server.js';
 
-const pulseMs = 250;
 const writeMs = 40;
 
 /**
  * How a service finds the end of a lease. Only `counted` is safe. `wall-clock` trusts the primary's clock, and
- * `first-sight` counts each renewal from the probe that shows it first.
+ * `first-sight` counts each renewal from the probe that shows it first. `grace` writes in the grace period after a
+ * rest, and `waking` trusts the old lease again when work arrives, until the next probe.
  */
-export type LeaseRule = 'counted' | 'wall-clock' | 'first-sight';
+export type LeaseRule = 'counted' | 'wall-clock' | 'first-sight' | 'grace' | 'waking';
 
 interface Probed {
   readonly lease: StoredLease | undefined;
@@ -25,6 +26,8 @@ export interface ServiceWorld {
   readonly random: Random;
   readonly nowMs: () => number;
   readonly isCut: (service: string, server: string) => boolean;
+  /** Whether the service has requests now. Without requests it rests. */
+  readonly hasWork: (service: string) => boolean;
   readonly nextId: () => number;
   /** Time until which the service considers the server to be the primary. */
   readonly believes: (service: string, server: SimulatedServer, epoch: number) => void;
@@ -37,8 +40,12 @@ export class SimulatedService {
   private readonly watches = new Map<SimulatedServer, LeaseWatch>();
   private readonly heardAtMs = new Map<SimulatedServer, number>();
   private readonly firstSeenAtMs = new Map<StoredLease, number>();
-  private nextPulseMs = 0;
+  private readonly pace = new ProbePace();
+  private pulsedAtMs = Number.NEGATIVE_INFINITY;
   private nextWriteMs = 0;
+  private hadWork = true;
+  /** Number of times that the service has probed the servers. */
+  probes = 0;
 
   constructor(
     readonly name: string,
@@ -51,6 +58,11 @@ export class SimulatedService {
     return belief !== undefined && this.world.nowMs() < belief.untilMs ? belief.server.name : undefined;
   }
 
+  /** Epoch of the primary that this service trusts now. */
+  get epoch(): number | undefined {
+    return this.primary === undefined ? undefined : this.belief?.epoch;
+  }
+
   /** The service forgets all that it has seen. */
   restart(): void {
     this.belief = undefined;
@@ -61,11 +73,18 @@ export class SimulatedService {
 
   step(): void {
     const nowMs = this.world.nowMs();
-    if (nowMs >= this.nextPulseMs) {
-      this.nextPulseMs = nowMs + pulseMs;
+    const { belief, pace } = this;
+    const hasWork = this.world.hasWork(this.name);
+    if (this.world.leaseRule === 'waking' && hasWork && belief !== undefined && !this.hadWork)
+      belief.untilMs = Math.max(belief.untilMs, nowMs + probeTimings.busyMs);
+    this.hadWork = hasWork;
+    if (hasWork || this.primary === undefined) pace.wake(nowMs);
+    if (nowMs >= this.pulsedAtMs + (pace.isResting(nowMs) ? probeTimings.restingMs : probeTimings.busyMs)) {
+      this.pulsedAtMs = nowMs;
+      this.probes += 1;
       for (const server of this.world.servers) this.pulse(server);
     }
-    if (nowMs >= this.nextWriteMs && this.primary !== undefined) {
+    if (hasWork && nowMs >= this.nextWriteMs && this.primary !== undefined) {
       this.nextWriteMs = nowMs + writeMs;
       this.write();
     }
@@ -85,11 +104,13 @@ export class SimulatedService {
       if (probed === undefined || sentAtMs < (this.heardAtMs.get(server) ?? 0)) return;
       this.heardAtMs.set(server, sentAtMs);
       const { lease: held, isReplica } = probed;
-      const untilMs = this.endOfLease(server, probed, sentAtMs);
+      let untilMs = this.endOfLease(server, probed, sentAtMs);
       if (isReplica || held?.primary !== server.name) return;
       const { belief } = this;
       if (belief !== undefined && belief.epoch > held.epoch) return;
       if (untilMs <= nowMs()) return;
+      if (!this.pace.proven(untilMs, nowMs())) this.pace.wake(nowMs());
+      if (this.world.leaseRule === 'grace') untilMs = Math.max(untilMs, this.pace.graceUntilMs);
       if (belief?.server === server && belief.epoch === held.epoch)
         belief.untilMs = Math.max(belief.untilMs, untilMs);
       else this.belief = { server, epoch: held.epoch, untilMs };
@@ -103,8 +124,8 @@ export class SimulatedService {
     watch.saw(lease?.renewal ?? 0, sentAtMs);
     if (lease === undefined) return Number.NEGATIVE_INFINITY;
     const { leaseRule } = this.world;
-    if (leaseRule === 'counted') return watch.endOf(lease);
     if (leaseRule === 'wall-clock') return sentAtMs + lease.expiresAtMs - clockMs;
+    if (leaseRule !== 'first-sight') return watch.endOf(lease);
     const firstSeenAtMs = this.firstSeenAtMs.get(lease) ?? sentAtMs;
     this.firstSeenAtMs.set(lease, firstSeenAtMs);
     return firstSeenAtMs + lease.durationMs;

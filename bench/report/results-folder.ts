@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { repositoryRoot } from '#launcher/repository.js';
 import type { Section } from './section.js';
 
@@ -10,8 +10,8 @@ const resultsFolder = join(repositoryRoot, 'bench/results');
  * `loads` (the detailed load of each machine), because these lists are long and no table reads them.
  */
 export function saveResult(name: string, result: unknown, folder = resultsFolder): string {
-  mkdirSync(join(folder, 'new'), { recursive: true });
   const path = join(folder, 'new', `${name}.json`);
+  mkdirSync(dirname(path), { recursive: true });
   const json = JSON.stringify(result, (key, value: unknown) => (key === 'loads' ? undefined : value), 2);
   writeFileSync(path, `${json}\n`);
   return path;
@@ -19,7 +19,10 @@ export function saveResult(name: string, result: unknown, folder = resultsFolder
 
 /** Replaces the published results with the new results. @returns the names of their files */
 export function adoptNewResults(folder = resultsFolder): string[] {
-  const names = existsSync(join(folder, 'new')) ? readdirSync(join(folder, 'new')) : [];
+  const entries = existsSync(join(folder, 'new'))
+    ? readdirSync(join(folder, 'new'), { recursive: true, encoding: 'utf8' })
+    : [];
+  const names = entries.filter((name) => name.endsWith('.json'));
   for (const name of names) renameSync(join(folder, 'new', name), join(folder, name));
   return names;
 }

@@ -18,6 +18,7 @@ import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } fr
 import { profileOrders } from './profile/profile-bench.js';
 import { benchFirstStart } from './release/first-start-bench.js';
 import { benchOrderRate } from './release/order-rate-bench.js';
+import { benchQuiet, quietTable } from './release/quiet-bench.js';
 import { benchReload } from './release/reload-bench.js';
 import { benchRelease, type ReleaseRound } from './release/release-bench.js';
 import { benchStall } from './release/stall-bench.js';
@@ -284,8 +285,11 @@ function addReleaseBenches(program: Command): void {
   addBench('order-rate', 3)
     .description('orders a second in the default shop, beside the last release without layouts')
     .action(benchAction('order-rate', benchOrderRate, orderRateTable));
+  addBench('quiet', 3)
+    .description('statements and CPU time of an idle shop, beside version 0.6.0')
+    .action(benchAction('quiet', benchQuiet, quietTable));
   addBench('stall', 3)
-    .description('recovery of the order rate after a small primary has stalled, beside version 0.5.0')
+    .description('recovery of the order rate after a small primary has stalled, beside version 0.6.0')
     .option(
       '--stages <numbers>',
       'stages of the shop',

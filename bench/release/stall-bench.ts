@@ -22,8 +22,8 @@ import {
 } from './stall-result.js';
 import { buildVersions, measureAlternately } from './versions.js';
 
-/** The last release that closes a connection after every error. */
-const release = '97919d07';
+/** The last release whose periodic check of the invariants reads the primary. */
+const release = '0884aa92';
 const primary = 'postgres-1';
 const { customers, share, stallAtMs, stallMs, observedMs } = stallPlan;
 

@@ -53,11 +53,11 @@ export function recoverySeconds(confirmedEachSecond: readonly number[], rate: nu
   return windows.at(-1) === true ? windows.lastIndexOf(false) + 1 : confirmedEachSecond.length;
 }
 
-/** @param currentVersion the name of the version that was compared with 0.5.0 */
+/** @param currentVersion the name of the version that was compared with 0.6.0 */
 export function stallTable({ millicores, stages }: StallResult, currentVersion = 'this checkout'): Table {
   const { customers, share, stallMs, observedMs } = stallPlan;
   const rows = stages.flatMap(({ stage, rounds }) => [
-    { stage, version: '0.5.0', runs: rounds.map(({ former }) => former) },
+    { stage, version: '0.6.0', runs: rounds.map(({ former }) => former) },
     { stage, version: currentVersion, runs: rounds.map(({ current }) => current) },
   ]);
   const method =

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { quietTable } from '../release/quiet-bench.js';
 import { stallTable, type StallResult } from '../release/stall-result.js';
 import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { commitTable } from './commit-report.js';
@@ -43,6 +44,7 @@ export function readSections(): Section[] {
     benchSection('A stalled primary', 'stall', (result: StallResult) =>
       stallTable(result, versionOf(result.machine)),
     ),
+    benchSection('Background work', 'quiet', quietTable),
     benchSection('Database failover with Patroni', 'failover', failoverTable),
     benchSection('Store beside etcd', 'store', storeTable),
     benchSection('Load tester', 'load', loadTesterTable),

@@ -282,6 +282,42 @@ describe('the invariants', () => {
   });
 
   describe('in the periodic check', () => {
+    /** Returns books whose replica runs its statements with `run`, and the names of the statements on the primary. */
+    const newBooksWithReplica = (run) => {
+      const onPrimary = [];
+      const primary = {
+        members: { synchronous: 'none', replicas: () => [{ run }] },
+        run: (statement, values) => (onPrimary.push(statement.name), database.run(statement, values)),
+      };
+      const books = {
+        account: new AccountAudit(primary),
+        inventory: new InventoryAudit(primary),
+        order: new OrderAudit(primary),
+      };
+      return { books, onPrimary };
+    };
+
+    it('read only a replica, apart from the prepared transactions and the signs of life', async () => {
+      const { books, onPrimary } = newBooksWithReplica((...query) => database.run(...query));
+      expect(await checkIfAvailable(books, undefined)).toMatchObject({ ok: true });
+      expect(onPrimary.filter((name) => !/audit-prepared|retention|latest/.test(name))).toEqual([]);
+    });
+
+    it('hold although a replica shows a violation that the primary does not have', async () => {
+      const { books, onPrimary } = newBooksWithReplica(async (statement, values) => {
+        const rows = await database.run(statement, values);
+        return statement.name === 'account-totals' ? [{ ...rows[0], balances: 0 }] : rows;
+      });
+      expect(await checkIfAvailable(books, undefined)).toMatchObject({ ok: true });
+      expect(onPrimary).toContain('account-totals');
+    });
+
+    it('show a violation although the replica cancels every statement', async () => {
+      const { books } = newBooksWithReplica(() => Promise.reject(new Error('conflict with recovery')));
+      await doctor('UPDATE account.accounts SET balance_minor = balance_minor + 1');
+      expect(await checkIfAvailable(books, undefined)).toMatchObject({ ok: false });
+    });
+
     it('are unknown while the coordinator hangs, and the error names it', async () => {
       const log = { readProgress: () => new Promise(() => undefined) };
       await expect(checkIfAvailable(newBooks(), log)).rejects.toThrow('coordinator did not respond');

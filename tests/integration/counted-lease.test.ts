@@ -55,3 +55,60 @@ test('a lease ends without renewals, although the clock of the primary shows eig
   for (const database of databases) await database.start();
   expect(databases.map(({ members }) => members.epoch)).toEqual([1, 1]);
 });
+
+/** Starts a process, and waits until it rests: only then does its lease have a grace period. */
+async function startRestingProcess() {
+  const database = await startProcess();
+  await database.start();
+  await database.run(one, []);
+  const monitor = database['source'];
+  const isResting = () => monitor.pace.isResting(performance.now());
+  await until('the process rests', () => isResting() && monitor.pace.graceUntilMs > performance.now());
+  return { database, monitor, isResting };
+}
+
+const one = { name: 'one', text: 'SELECT 1 AS one' };
+
+test('a background statement does not end the rest of a process, and any other statement does', async () => {
+  const { database, monitor } = await startRestingProcess();
+  const wake = jest.spyOn(monitor.pace, 'wake');
+  const inBackground = database.run({ ...one, isBackground: true }, []);
+  expect(wake).not.toHaveBeenCalled();
+  const forRequest = database.run(one, []);
+  expect(wake).toHaveBeenCalledTimes(1);
+  expect(await Promise.all([inBackground, forRequest])).toEqual([[{ one: 1 }], [{ one: 1 }]]);
+});
+
+test('in the grace period a statement is neither sent nor refused, and runs when the lease is proven again', async () => {
+  const { database, monitor } = await startRestingProcess();
+  const sent = jest.spyOn(monitor.primary.pool, 'run');
+  monitor.pace.graceUntilMs = performance.now() + deadlineMs;
+  monitor.primary.leaseDeadline.untilMs = performance.now() - 1;
+  const result = database.run({ ...one, isBackground: true }, []);
+  expect([database.refusal(), sent.mock.calls.length]).toEqual([undefined, 0]);
+  expect(await result).toEqual([{ one: 1 }]);
+  expect(sent).toHaveBeenCalledTimes(1);
+});
+
+test('the first write after a rest is refused without an effect if the primary stays silent', async () => {
+  const { database, monitor, isResting } = await startRestingProcess();
+  await database.command('create', 'CREATE TABLE after_rest (id int)');
+  await until('the process rests again', isResting);
+  cluster.pause('postgres-1');
+  try {
+    // A statement that follows a fresh response is sent at once, like the statement of a busy process.
+    await until(
+      'the latest response is old',
+      () => performance.now() - (monitor.holder?.status.sentAtMs ?? 0) > 300,
+    );
+    const { outages } = database.members;
+    await expect(database.command('insert', 'INSERT INTO after_rest VALUES (1)')).rejects.toMatchObject({
+      code: 'no-primary',
+    });
+    expect(database.members.outages).toBeGreaterThanOrEqual(Math.max(1, outages));
+  } finally {
+    cluster.resume('postgres-1');
+  }
+  await database.start();
+  expect(await database.run({ name: 'rows', text: 'SELECT id FROM after_rest' }, [])).toEqual([]);
+});

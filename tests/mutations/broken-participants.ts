@@ -2,6 +2,7 @@ import type { Session } from '#database/postgres/sql.js';
 import type { ApplyResult } from '#transactions/participant/branch-handler.js';
 import { done } from '#transactions/participant/branch-message.js';
 import { Fence } from '#transactions/participant/fence.js';
+import { InDoubtScanner } from '#transactions/participant/in-doubt-scanner.js';
 import { Participant } from '#transactions/participant/participant.js';
 import { PreparedTransactions } from '#transactions/participant/prepared-transactions.js';
 import { Terms } from '#transactions/participant/terms.js';
@@ -228,6 +229,13 @@ export const repeatsWithinBatch = replace<(...registration: unknown[]) => void>(
     };
   },
 );
+
+/** A scanner that has found no open branch never scans again, as if only its own requests could open a branch. */
+export const restsForever = replace<() => void>(InDoubtScanner.prototype, 'start', (original) => {
+  return function (this: { pauseMs: number }) {
+    if (this.pauseMs <= 500) original.call(this);
+  };
+});
 
 /** Reports the branches of a failed batch as done. */
 export const failedBatchIsDone = replace<(item: object) => Promise<unknown>>(

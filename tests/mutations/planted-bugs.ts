@@ -63,6 +63,12 @@ export const mutations: readonly Mutation[] = [
     breaks: [ends, settles],
   },
   {
+    bug: 'a participant without open branches stops looking for them',
+    of: '2pc',
+    plant: participants.restsForever,
+    breaks: [ends, settles],
+  },
+  {
     bug: 'a message is sent before its record',
     of: 'saga',
     plant: core('saga', cores.sentBeforeLogged(saga)),

@@ -220,8 +220,10 @@ export class ConsistentReader implements Sql {
     const { epoch } = this.wal;
     let result: PositionedRows<Row>;
     if (positioned) {
-      const [before, rows, after] = await database.session((session) =>
-        Promise.all([session.run(flushed, []), session.run(statement, values), session.run(flushed, [])]),
+      const [before, rows, after] = await database.session(
+        (session) =>
+          Promise.all([session.run(flushed, []), session.run(statement, values), session.run(flushed, [])]),
+        statement.isBackground,
       );
       result = { rows, ...this.bounds(epoch, toLsn(before), toLsn(after)) };
       requestReads?.closeGaps(this.cluster, result.atMost);

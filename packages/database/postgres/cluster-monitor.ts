@@ -1,4 +1,5 @@
 import { synchronousModes, type SynchronousMode } from '#contract/choices.js';
+import { graceMs, ProbePace, probeTimings } from '#protocols/failover/probe-pace.js';
 import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { DatabaseConfig, DatabaseMember } from '../config.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -18,10 +19,10 @@ import { judge, lagMsOf, leaseStateOf, type Judgement, type ServerStatus } from 
 import { endOfEpoch } from './timelines.js';
 import { waitForStart } from './wait-for-start.js';
 
-/** Interval of the probes of the primary, and of the replicas while requests read them. */
-const beatMs = 250;
-/** Interval for the replicas at other times. A lost connection reports a crash at once. */
-const idleBeatMs = 1_000;
+/** Interval of the probes of the primary while the process works, and of the replicas while requests read them. */
+const beatMs = probeTimings.busyMs;
+/** Interval at other times. A lost connection reports a crash at once. */
+const idleBeatMs = probeTimings.restingMs;
 /** Interval while no server accepts writes. */
 const urgentBeatMs = 100;
 /** Replicas whose probe is late by this time get no reads. */
@@ -48,15 +49,21 @@ type Holder = NonNullable<Judgement['primary']>;
 export class ClusterMonitor implements PrimarySource, Members {
   readonly members = this;
   epoch = 0;
+  outages = 0;
   private readonly servers: readonly Server[];
   private readonly byName: ReadonlyMap<string, Server>;
   private readonly starts = new Map<number, bigint>();
   private readonly listeners: ((epoch: number) => void)[] = [];
   private readonly sharedDatabases: SharedClusterDatabase[] = [];
+  private readonly pace = new ProbePace();
+  /** Statements that wait for a probe of the primary. */
+  private readonly waiting: (() => void)[] = [];
+  /** True from the first statement after a rest until the primary responds. */
+  private awaitsProbe = false;
   private nextBeat: NodeJS.Timeout | undefined;
   private nextPrimaryBeat: NodeJS.Timeout | undefined;
   private nextBeatAtMs = 0;
-  private pauseMs = beatMs;
+  private pauseMs: number = beatMs;
   /** Whether a request has read a replica since the latest probes. */
   private isRead = false;
   private primary: Primary | undefined;
@@ -78,7 +85,6 @@ export class ClusterMonitor implements PrimarySource, Members {
     this.servers = config.members.map((member) => this.newServer(member));
     this.byName = new Map(this.servers.map((server) => [server.member.name, server]));
     this.goOnBeating();
-    this.goOnProbingPrimary();
   }
 
   current(): Primary | undefined {
@@ -86,8 +92,22 @@ export class ClusterMonitor implements PrimarySource, Members {
     return primary === undefined || primary.leaseDeadline.untilMs < performance.now() ? undefined : primary;
   }
 
+  /**
+   * The first statement after a rest waits for one probe. A stalled primary would otherwise receive the statement with
+   * only the short lease of the rest, and its outcome would be unknown.
+   */
+  awaitLease(isBackground: boolean): Promise<void> | undefined {
+    if (!isBackground) {
+      const nowMs = performance.now();
+      this.awaitsProbe ||=
+        this.pace.isResting(nowMs) && nowMs - (this.holder?.status.sentAtMs ?? nowMs) > beatMs;
+      this.wake(nowMs);
+    }
+    return this.mustWait ? new Promise((resolve) => this.waiting.push(resolve)) : undefined;
+  }
+
   refusal(): Refusal | undefined {
-    if (this.current() === undefined) return 'no-primary';
+    if (this.primaryName() === undefined) return 'no-primary';
     const lease = this.holder?.lease;
     return lease !== undefined && lease.synchronous !== 'none' && lease.synchronousReplicas === 0
       ? 'no-synchronous-replica'
@@ -108,7 +128,7 @@ export class ClusterMonitor implements PrimarySource, Members {
   }
 
   primaryName(): string | undefined {
-    return this.current()?.name;
+    return performance.now() < this.pace.graceUntilMs ? this.primary?.name : this.current()?.name;
   }
 
   endOf(epoch: number): bigint | undefined {
@@ -125,7 +145,7 @@ export class ClusterMonitor implements PrimarySource, Members {
 
   ping(): Promise<void> {
     // The latest probes have the result.
-    const canRead = this.current() !== undefined || this.readable.length > 0;
+    const canRead = this.primaryName() !== undefined || this.readable.length > 0;
     return canRead ? Promise.resolve() : Promise.reject(new Problem('no-primary'));
   }
 
@@ -149,6 +169,7 @@ export class ClusterMonitor implements PrimarySource, Members {
     clearTimeout(this.expiry);
     this.primary = undefined;
     this.readable = [];
+    this.releaseWaiting();
     for (const { probe, replica } of this.servers) {
       probe.close();
       replica.forget();
@@ -190,9 +211,26 @@ export class ClusterMonitor implements PrimarySource, Members {
     this.beatAfter(untilSharedBeatMs(Date.now(), this.pauseMs));
   }
 
-  /** The lease counts from an earlier probe, so rare probes of the primary would shorten it. */
-  private goOnProbingPrimary(): void {
-    if (this.pauseMs > beatMs) this.byName.get(this.primary?.name ?? '')?.probe.beat();
+  private get mustWait(): boolean {
+    return this.primary !== undefined && (this.awaitsProbe || this.current() === undefined);
+  }
+
+  private releaseWaiting(): void {
+    if (this.mustWait) return;
+    for (const resume of this.waiting.splice(0)) resume();
+  }
+
+  private wake(nowMs: number): void {
+    const wasResting = this.pace.isResting(nowMs);
+    this.pace.wake(nowMs);
+    if (wasResting && !this.isClosed) this.goOnProbingPrimary(true);
+  }
+
+  /** The lease counts from an earlier probe, so rare probes would shorten the lease of a process that works. */
+  private goOnProbingPrimary(isUrgent = false): void {
+    clearTimeout(this.nextPrimaryBeat);
+    if (this.pace.isResting(performance.now())) return;
+    if (isUrgent || this.pauseMs > beatMs) this.byName.get(this.primary?.name ?? '')?.probe.beat();
     const pauseMs = untilSharedBeatMs(Date.now(), beatMs);
     this.nextPrimaryBeat = setTimeout(() => this.goOnProbingPrimary(), pauseMs);
   }
@@ -218,7 +256,11 @@ export class ClusterMonitor implements PrimarySource, Members {
     for (const [epoch, beganAt] of starts) this.starts.set(epoch, beganAt);
     server.status = status;
     this.metrics.traffic.noteServer(server.member.name, 'responding');
+    if (server.member.name === this.primary?.name) this.awaitsProbe = false;
     this.reconsider();
+    if (this.holder?.status === status && !this.pace.proven(this.holder.untilMs, performance.now()))
+      this.wake(performance.now());
+    this.watchExpiry();
     server.replica.learn({ epoch: status.lease?.epoch ?? 0, lsn: status.lsn });
     this.chooseReplicas();
     // The probe has ended the long waits of its own role.
@@ -240,7 +282,13 @@ export class ClusterMonitor implements PrimarySource, Members {
 
   private reconsider(): void {
     const statuses = this.servers.flatMap(({ status }) => status ?? []);
-    const { epoch, primary } = judge(statuses, this.epoch, performance.now());
+    const nowMs = performance.now();
+    // The grace period only delays leaving the primary. Statements and responses are checked against the lease itself.
+    const { epoch, primary } = judge(
+      statuses,
+      this.epoch,
+      nowMs < this.pace.graceUntilMs ? nowMs - graceMs : nowMs,
+    );
     const before = this.primary;
     const mayReturn = primary === undefined && epoch === before?.epoch;
     if (before !== undefined && (primary?.status.member !== before.name || epoch !== before.epoch))
@@ -254,7 +302,7 @@ export class ClusterMonitor implements PrimarySource, Members {
     this.metrics.databaseEpoch.set(clusterLabel(this.config), epoch);
     if (this.primary === undefined) this.enterPrimary(primary);
     else this.primary.leaseDeadline.untilMs = primary.untilMs;
-    this.watchExpiry();
+    this.releaseWaiting();
   }
 
   private enterEpoch(epoch: number): void {
@@ -281,6 +329,10 @@ export class ClusterMonitor implements PrimarySource, Members {
   /** @param mayReturn its lease has expired, and no other server has been promoted */
   private leavePrimary(primary: Primary, mayReturn: boolean): void {
     this.primary = undefined;
+    this.outages += 1;
+    this.awaitsProbe = false;
+    this.pace.endGrace();
+    this.releaseWaiting();
     this.beatWithin(urgentBeatMs);
     primary.leaseDeadline.untilMs = -Infinity;
     clearTimeout(this.expiry);
@@ -297,8 +349,12 @@ export class ClusterMonitor implements PrimarySource, Members {
   private watchExpiry(): void {
     clearTimeout(this.expiry);
     if (this.primary === undefined) return;
-    const leftMs = this.primary.leaseDeadline.untilMs - performance.now();
-    this.expiry = setTimeout(() => this.reconsider(), Math.max(0, leftMs) + 1);
+    const leftMs = Math.max(this.primary.leaseDeadline.untilMs, this.pace.graceUntilMs) - performance.now();
+    const expire = (): void => {
+      this.reconsider();
+      this.watchExpiry();
+    };
+    this.expiry = setTimeout(expire, Math.max(0, leftMs) + 1);
   }
 
   private closePool(server: Server, why: 'no-primary' | 'upstream-unavailable'): void {

@@ -86,9 +86,13 @@ export class Database implements PrimaryAccess {
     return this.durability.command(name, text);
   }
 
-  /** Reserves a connection until `work` ends. A transaction that `work` leaves open is rolled back. */
-  session<T>(work: (session: Session) => Promise<T>): Promise<T> {
-    return this.durability.session(work);
+  /**
+   * Reserves a connection until `work` ends. A transaction that `work` leaves open is rolled back.
+   *
+   * @param isBackground see `Statement.isBackground`
+   */
+  session<T>(work: (session: Session) => Promise<T>, isBackground?: boolean): Promise<T> {
+    return this.durability.session(work, isBackground);
   }
 
   /** Runs `work` in a transaction. Commits when it resolves, and rolls back when it throws. */
@@ -126,30 +130,36 @@ export class Database implements PrimaryAccess {
   /** Returns direct access to the primary. Only `Durability` receives it, so that no statement bypasses its checks. */
   private accessPrimary(): PrimaryAccess {
     return {
-      run: async (statement, values) => {
-        const { pool, leaseDeadline } = this.primary();
-        return pool.run(statement, values, leaseDeadline);
-      },
-      command: async (name, text) => {
-        const { pool, leaseDeadline } = this.primary();
-        return pool.command(name, text, leaseDeadline);
-      },
-      session: async (work) => {
-        const { pool, leaseDeadline } = this.primary();
-        return pool.session(work, leaseDeadline);
-      },
+      run: (statement, values) =>
+        this.onPrimary(
+          ({ pool, leaseDeadline }) => pool.run(statement, values, leaseDeadline),
+          statement.isBackground,
+        ),
+      command: (name, text) =>
+        this.onPrimary(({ pool, leaseDeadline }) => pool.command(name, text, leaseDeadline)),
+      session: (work, isBackground) =>
+        this.onPrimary(({ pool, leaseDeadline }) => pool.session(work, leaseDeadline), isBackground),
     };
   }
 
-  private async askPosition(): Promise<Position> {
-    const { pool, leaseDeadline, epoch } = this.primary();
-    const [row] = await pool.run(flushed, [], leaseDeadline);
-    return { epoch, lsn: parseLsn(row?.lsn ?? '0/0') };
+  private askPosition(): Promise<Position> {
+    return this.onPrimary(async ({ pool, leaseDeadline, epoch }) => {
+      const [row] = await pool.run(flushed, [], leaseDeadline);
+      return { epoch, lsn: parseLsn(row?.lsn ?? '0/0') };
+    });
   }
 
-  private primary(): Primary {
+  /** The caller has prepared its work for the current epoch. So work that has waited never runs in a later epoch. */
+  private async onPrimary<T>(work: (primary: Primary) => Promise<T>, isBackground = false): Promise<T> {
+    const { epoch } = this.members;
+    const waiting = this.source.awaitLease?.(isBackground);
+    if (waiting !== undefined) await waiting;
+    return work(this.primary(epoch));
+  }
+
+  private primary(epoch = this.members.epoch): Primary {
     const primary = this.source.current();
-    if (primary !== undefined) return primary;
+    if (primary?.epoch === epoch) return primary;
     this.metrics.databaseWritesRefused.inc({ code: 'no-primary' });
     throw new Problem('no-primary');
   }

@@ -9,7 +9,7 @@ export interface PrimaryAccess extends Sql {
   /** Runs a command without parameters, and returns its command tag. `name` is its label in the metrics. */
   command(name: string, text: string): Promise<string>;
   /** Reserves a connection for `work`. After an error, its transaction is rolled back. */
-  session<T>(work: (session: Session) => Promise<T>): Promise<T>;
+  session<T>(work: (session: Session) => Promise<T>, isBackground?: boolean): Promise<T>;
 }
 
 /** The state of the replication, as far as this process knows it. */
@@ -64,8 +64,8 @@ export class Durability implements PrimaryAccess {
     );
   }
 
-  session<T>(work: (session: Session) => Promise<T>): Promise<T> {
-    if (!this.isSynchronous) return this.primary.session(work);
+  session<T>(work: (session: Session) => Promise<T>, isBackground?: boolean): Promise<T> {
+    if (!this.isSynchronous) return this.primary.session(work, isBackground);
     // `isConfirmed` is true while a replica has all the data that the session has read or written so far. `hasWritten`
     // is true if the session's open transaction has written.
     let isConfirmed = true;

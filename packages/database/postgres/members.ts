@@ -6,6 +6,8 @@ import type { Sql, Statement } from './sql.js';
 export interface Members {
   /** The latest epoch that any server has reported; 0 for a single server that was never promoted. */
   readonly epoch: number;
+  /** Grows whenever this process has found the primary unavailable, also without a failover. */
+  readonly outages?: number;
   /** Synchronous mode in force, which the database failover writes beside the lease. */
   readonly synchronous: SynchronousMode;
   /** Readable replicas: up, in the current epoch, and within the maximum lag. */

@@ -19,6 +19,12 @@ export interface PrimarySource {
   readonly members: Members;
   /** Undefined while no server accepts writes. */
   current(): Primary | undefined;
+  /**
+   * Call this before each statement. If the result is a promise, the statement must wait for it, and then ask `current`.
+   *
+   * @param isBackground see `Statement.isBackground`
+   */
+  awaitLease?(isBackground: boolean): Promise<void> | undefined;
   refusal(): Refusal | undefined;
   /** Resolves when writes are possible. */
   start(): Promise<void>;

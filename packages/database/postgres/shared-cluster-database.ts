@@ -39,12 +39,20 @@ export class SharedClusterDatabase implements PrimarySource, Members {
     return { ...primary, pool: server.pool(), connectionString: server.connectionString };
   }
 
+  awaitLease(isBackground: boolean): Promise<void> | undefined {
+    return this.cluster.awaitLease(isBackground);
+  }
+
   refusal(): Refusal | undefined {
     return this.cluster.refusal();
   }
 
   get epoch(): number {
     return this.cluster.epoch;
+  }
+
+  get outages(): number {
+    return this.cluster.outages;
   }
 
   get synchronous(): SynchronousMode {

@@ -1,4 +1,5 @@
 import pg from 'pg';
+import type { Members } from './members.js';
 
 export { hasSqlState, sqlState } from './sql-state.js';
 
@@ -11,6 +12,11 @@ export interface Statement<Row> {
   readonly text: string;
   /** Exists only to carry the type. */
   readonly row?: Row;
+  /**
+   * True for a periodic statement that no request waits for. The process then still counts as resting, and probes the
+   * primary less often.
+   */
+  readonly isBackground?: boolean;
   /**
    * An optional optimization for the synchronous modes (see durability.ts). Returns true if `rows` prove that the
    * statement has changed or locked a row. The statement's own commit has then waited for the replica, so no additional
@@ -45,9 +51,23 @@ export const xminOfRows = (rows: readonly object[]): string[] =>
  */
 export const acknowledgesNothing = (): readonly string[] => [];
 
+export interface DiagnosticSql extends Sql {
+  /** Reads from a replica if there is one, so its results can be outdated. */
+  readonly onReplica?: Sql;
+}
+
 /** Wraps `sql` so that no result waits for a replica. Use it for diagnostics that must work while replicas are down. */
-export function forDiagnosis(sql: Sql): Sql {
-  return { run: (statement, values) => sql.run({ ...statement, writersOf: acknowledgesNothing }, values) };
+export function forDiagnosis(
+  sql: Sql & { readonly members?: Partial<Pick<Members, 'replicas' | 'synchronous'>> },
+): DiagnosticSql {
+  const run: Sql['run'] = (statement, values) =>
+    sql.run({ ...statement, writersOf: acknowledgesNothing }, values);
+  const runOnReplica: Sql['run'] = (statement, values) => {
+    // A read can delay the replay of a replica, for which each commit waits under `remote_apply`.
+    const [replica] = sql.members?.synchronous === 'remote_apply' ? [] : (sql.members?.replicas?.() ?? []);
+    return replica?.run(statement, values).catch(() => run(statement, values)) ?? run(statement, values);
+  };
+  return { run, onReplica: { run: runOnReplica } };
 }
 
 /** Runs statements: on the pool (each in its own transaction), or in one transaction. */

@@ -33,6 +33,7 @@ const ping: Statement<{ is_synchronous: boolean }> = {
  */
 export class StandAloneServer implements PrimarySource, Members {
   readonly members = this;
+  outages = 0;
   /**
    * `flush` if another program has set up synchronous replication of any kind. The replicas are not assumed to have
    * applied a commit, so strong reads use the primary.
@@ -178,6 +179,7 @@ export class StandAloneServer implements PrimarySource, Members {
       await this.pingPrimary();
       traffic.noteServer(name, 'responding');
     } catch (error) {
+      this.outages += 1;
       traffic.noteServer(name, error instanceof Error && isTimeout(error.cause) ? 'silent' : 'down');
     }
     clearTimeout(silence);

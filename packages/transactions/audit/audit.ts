@@ -15,6 +15,7 @@ import type {
 } from '#generated/tristate/audit/v1/audit.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
+import type { DiagnosticSql } from '#database/postgres/sql.js';
 import type { WorkingRecords } from '../retention/working-records.js';
 
 /** A service's books, for checking the invariants (see audit.proto). */
@@ -93,13 +94,19 @@ export const pendingContent = 'PENDING';
 
 const forgottenPrepared: Statement<{ forgotten: number }> = {
   name: 'audit-prepared',
+  isBackground: true,
   text: `
     SELECT count(*)::int AS forgotten FROM pg_prepared_xacts
     WHERE database = current_database() AND prepared < now() - interval '5 seconds'`,
 };
 
+/** Chooses the server that a request for a summary or a page reads. */
+export function serverFor(sql: DiagnosticSql, request?: { readonly fromReplica?: boolean | undefined }): Sql {
+  return request?.fromReplica === true ? (sql.onReplica ?? sql) : sql;
+}
+
 /**
- * A prepared transaction holds locks, so each must be decided.
+ * A prepared transaction holds locks, so each must be decided. Only a primary lists its prepared transactions.
  *
  * @param databases of the service
  */

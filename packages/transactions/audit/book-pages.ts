@@ -1,6 +1,6 @@
 import type { ReadPageReply, ReadPageRequest } from '#generated/tristate/audit/v1/audit.js';
-import type { Sql, Statement } from '#database/postgres/sql.js';
-import { pendingContent, type BookQuery } from './audit.js';
+import type { DiagnosticSql, Sql, Statement } from '#database/postgres/sql.js';
+import { pendingContent, serverFor, type BookQuery } from './audit.js';
 import { gidBefore, minGid, type GidRange } from '../retention/gid-range.js';
 
 /** Maximum number of transactions in a page. It limits the time of a statement and the size of a reply. */
@@ -19,10 +19,11 @@ interface SlotRow {
 
 /** Reads the first page of a range from all databases of a service (see audit.proto). */
 export async function readPage(
-  shards: readonly Sql[],
+  databases: readonly DiagnosticSql[],
   book: BookQuery,
   request: ReadPageRequest,
 ): Promise<ReadPageReply> {
+  const shards = databases.map((database) => serverFor(database, request));
   const size = Math.floor(maxPageSize / shards.length);
   const last = minGid(await Promise.all(shards.map((sql) => findEnd(sql, book, request, size))));
   const read = async <Row>(statement: Statement<Row>, ...more: unknown[]): Promise<Row[]> =>

@@ -4,6 +4,7 @@ import {
   type ReadPageReply,
   type ReadPageRequest,
   type SummarizeReply,
+  type SummarizeRequest,
 } from '#generated/tristate/audit/v1/audit.js';
 import { forDiagnosis, type Sql, type Statement } from '#database/postgres/sql.js';
 import { fencedTables } from '../retention/participant-tables.js';
@@ -11,6 +12,7 @@ import { PostgresRecords } from '../retention/postgres-records.js';
 import {
   checkInvariant,
   nameLiteral,
+  serverFor,
   statementName,
   checkPrepared,
   undecidedAfterSeconds,
@@ -43,11 +45,12 @@ export class BranchBook implements OwnBooks {
     };
   }
 
-  async summarize(): Promise<SummarizeReply> {
-    const [undecided] = await this.sql.run(this.undecided, []);
+  async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
+    const sql = serverFor(this.sql, request);
+    const [undecided] = await sql.run(this.undecided, []);
     const laws = [checkUndecided('tried branch', undecided?.count ?? 0), await checkPrepared(this.sql)];
     for (const [index, invariant] of this.invariants.entries())
-      laws.push(await checkInvariant(this.sql, invariant, `${this.schema}-invariant-${index + 1}`));
+      laws.push(await checkInvariant(sql, invariant, `${this.schema}-invariant-${index + 1}`));
     return { laws, buckets: [], pendingGids: [], totals: [] };
   }
 

@@ -58,6 +58,35 @@ describe('the resume loop', () => {
     ]);
   });
 
+  it.each([0, 700, 9_100, 9_900, 10_500, 11_300, 12_900])(
+    'rests without open transactions, and still resumes a transaction of %i ms within 4 s',
+    async (createdAtMs) => {
+      let nowMs = 0;
+      let queries = 0;
+      let resumedAtMs;
+      let scheduled;
+      const nextRound = () => new Promise((resolve) => (scheduled = resolve));
+      const clock = { nowMs: () => nowMs, after: (delayMs, run) => (scheduled({ delayMs, run }), nothing) };
+      const records = {
+        unfinished: async (olderThanMs) => {
+          queries += 1;
+          return resumedAtMs === undefined && nowMs - createdAtMs >= olderThanMs ? ['order'] : [];
+        },
+        resume: async () => (resumedAtMs = nowMs),
+      };
+      let next = nextRound();
+      new ResumeLoop(records, logger, clock).start();
+      while (nowMs < 100_000) {
+        const { delayMs, run } = await next;
+        next = nextRound();
+        nowMs += delayMs;
+        run();
+      }
+      expect(resumedAtMs - createdAtMs).toBeLessThanOrEqual(4_000);
+      expect(queries).toBeLessThan(40);
+    },
+  );
+
   it('finishes a backlog at 50 records a round', async () => {
     expect((await runRounds(200, 4, () => true)).left).toEqual([]);
   });

@@ -4,6 +4,10 @@ import type { Log } from '../runtime/observers.js';
 /** The request that began an older transaction has ended. */
 const abandonedAfterMs = 3_000;
 const pauseMs = 1_000;
+/** The loop asks whether it may rest after this many rounds without a record. */
+const emptyRoundsBeforeRest = 4;
+/** If no transaction is open, none can be abandoned before `abandonedAfterMs`. So this rest delays no transaction. */
+const restMs = abandonedAfterMs + pauseMs;
 const maxResumedPerRound = 50;
 /** The rounds return to the oldest record after this many, since each round lists all records before its own. */
 const maxListed = 10_000;
@@ -26,6 +30,7 @@ export class ResumeLoop<Item> {
   private cancelNext: (() => void) | undefined;
   /** Number of the oldest records that the next round skips. */
   private offset = 0;
+  private emptyRounds = 0;
 
   constructor(
     private readonly records: Resumable<Item>,
@@ -34,7 +39,7 @@ export class ResumeLoop<Item> {
   ) {}
 
   start(): void {
-    this.cancelNext = this.clock.after(pauseMs, () => void this.round());
+    this.planRound(pauseMs);
   }
 
   stop(): void {
@@ -42,18 +47,29 @@ export class ResumeLoop<Item> {
     this.cancelNext = undefined;
   }
 
+  private planRound(afterMs: number): void {
+    this.cancelNext = this.clock.after(afterMs, () => void this.round());
+  }
+
   private async round(): Promise<void> {
     const { records, clock, logger } = this;
+    let isResting = false;
     try {
+      if (this.emptyRounds >= emptyRoundsBeforeRest) {
+        isResting = (await records.unfinished(0, 1)).length === 0;
+        if (isResting) return;
+        this.emptyRounds = 0;
+      }
       const resumed = (await this.nextRecords()).map((item) =>
         records.resume(item, clock.nowMs() + deadlineMs),
       );
+      this.emptyRounds = resumed.length === 0 ? this.emptyRounds + 1 : 0;
       const failed = (await Promise.allSettled(resumed)).find((result) => result.status === 'rejected');
       if (failed !== undefined) throw failed.reason;
     } catch (error) {
       logger.warn({ err: error }, 'cannot resume unfinished transactions; retrying');
     } finally {
-      if (this.cancelNext !== undefined) this.start();
+      if (this.cancelNext !== undefined) this.planRound(isResting ? restMs : pauseMs);
     }
   }
 

@@ -49,7 +49,7 @@ export class IntentTable<Stored extends Intent & { readonly createdAt: string }>
   unfinished(olderThanMs: number, limit: number): Promise<Stored[]> {
     const condition = `status = 'PENDING' AND protocol = ANY ($3) AND ${olderThan('created_at', `$1 * interval '1 millisecond'`)}`;
     const statement = this.select('unfinished', `${condition} ORDER BY id LIMIT $2`);
-    return this.read(this.sql, statement, [olderThanMs, limit, recovering]);
+    return this.read(this.sql, { ...statement, isBackground: true }, [olderThanMs, limit, recovering]);
   }
 
   /** An intent that a full coordinator has refused releases its key. Keys from clients contain no blanks. */

@@ -6,5 +6,5 @@ import type { Members } from '#database/postgres/members.js';
 export interface BranchDatabase
   extends PrimaryAccess, Partial<Pick<Database, 'cluster' | 'isReplicated' | 'position'>> {
   readonly poolSize: number;
-  readonly members: Pick<Members, 'epoch' | 'onEpoch'>;
+  readonly members: Pick<Members, 'epoch' | 'onEpoch' | 'outages'>;
 }

@@ -16,7 +16,13 @@ import type { DecidedAlone, ThreePhaseBranches } from './three-phase-branches.js
 import { branchesOfBatch, preparedBatches } from './legacy-batches.js';
 import type { Terms } from './terms.js';
 
+/** Pause between two scans while the service has an open branch. */
 const betweenLooksMs = 500;
+/**
+ * Pause after a scan that has found no open branch. A branch that begins during this pause cannot be overdue before the
+ * shortest timeout, so it is found as early as with frequent scans.
+ */
+const restMs = Math.min(waitingTimeoutMs, preCommittedTimeoutMs) + betweenLooksMs;
 /** Time that a branch may be prepared (2PC) or tried (TCC) before the participant asks the coordinator. */
 const inDoubtAfterMs = 3_000;
 /**
@@ -49,7 +55,8 @@ export interface InDoubtScannerParts {
 }
 
 interface Waiting {
-  readonly kind: 'prepared' | 'batch' | 'tried' | 'three-phase' | 'term' | 'clock';
+  /** A row of the kind `open` says that some branch is prepared or tried, however recently. */
+  readonly kind: 'prepared' | 'batch' | 'tried' | 'three-phase' | 'term' | 'clock' | 'open';
   /** For the kind `batch` (see LegacyBatches), this is the name of the batch's prepared transaction. */
   readonly gid: string | null;
   readonly branch: number | null;
@@ -75,10 +82,13 @@ export class InDoubtScanner {
   private looking: Promise<void> | undefined;
   private stopped = false;
   private decidesAloneFromMs = -Infinity;
+  private pauseMs = betweenLooksMs;
+  private knownOutages: number | undefined;
   private databaseClock: ClockReading | undefined;
 
   constructor(private readonly parts: InDoubtScannerParts) {
     this.find = findWaiting(parts.handlers);
+    this.knownOutages = parts.database.members.outages;
     parts.database.members.onEpoch(() => this.waitForCoordinator());
   }
 
@@ -91,7 +101,7 @@ export class InDoubtScanner {
   }
 
   start(): void {
-    this.cancelNext = this.parts.clock.after(betweenLooksMs, () => {
+    this.cancelNext = this.parts.clock.after(this.pauseMs, () => {
       this.looking = this.scanAndReschedule();
     });
   }
@@ -106,15 +116,18 @@ export class InDoubtScanner {
   /** Scans once. */
   async scan(): Promise<void> {
     const sentAtMs = this.parts.clock.nowMs();
+    this.pauseMs = betweenLooksMs;
     const waiting = await this.parts.database.run(this.find, []).catch((error: unknown) => {
-      // A database that restarts without a failover keeps its epoch, so the failed query is the only sign of the outage.
+      // A database that restarts without a failover keeps its epoch, so a failed query is a sign of an outage too.
       this.waitForCoordinator();
       throw error;
     });
+    this.watchOutages();
     this.watchClock(waiting, sentAtMs);
+    if (waiting.every(({ kind }) => kind === 'term' || kind === 'clock')) this.pauseMs = restMs;
     for (const { kind, gid, branch, term, ageMs } of waiting) {
       if (kind === 'term') this.parts.terms.learn(term ?? 0);
-      else if (kind === 'clock') continue;
+      else if (kind === 'clock' || kind === 'open') continue;
       else if (kind === 'three-phase' && this.mayHaveMissedMessages(ageMs ?? 0)) continue;
       else if (kind === 'batch') {
         for (const key of branchesOfBatch(gid ?? '')) await this.resolveBranch('prepared', key);
@@ -131,6 +144,13 @@ export class InDoubtScanner {
   private mayHaveMissedMessages(ageMs: number): boolean {
     const connectedForMs = this.parts.clock.nowMs() - this.parts.firstConnectionAtMs();
     return connectedForMs < Math.min(ageMs, afterFailoverMs);
+  }
+
+  /** An outage can begin and end between two scans. */
+  private watchOutages(): void {
+    const { outages } = this.parts.database.members;
+    if (outages !== this.knownOutages) this.waitForCoordinator();
+    this.knownOutages = outages;
   }
 
   /** After a jump of the database's clock, the ages of the waiting branches are wrong. So their timeouts begin again. */
@@ -213,8 +233,14 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
         WHERE ${olderThan('at', inDoubtAfterMs)} LIMIT ${maxBranches}
       )`,
   );
+  const tables = [
+    'prepared',
+    preparedBatches(schema),
+    ...handlers.flatMap(({ reservations }) => reservations ?? []),
+  ];
   return {
     name: `${schema}-look-out`,
+    isBackground: true,
     writersOf: acknowledgesNothing,
     text: `
       WITH prepared AS MATERIALIZED (
@@ -243,6 +269,8 @@ function findWaiting(handlers: InDoubtScannerParts['handlers']): Statement<Waiti
         WHERE ${olderThan('prepared', inDoubtAfterMs)}
         LIMIT ${maxBranches}
       )
+      UNION ALL SELECT 'open', NULL, NULL, NULL, NULL
+        WHERE ${tables.map((table) => `EXISTS (SELECT FROM ${table})`).join(' OR ')}
       UNION ALL SELECT 'clock', NULL, NULL, (extract(epoch FROM now()) * 1000)::bigint, NULL
       UNION ALL SELECT 'term', NULL, NULL, term, NULL FROM ${schema}.participant_term${tried.join('')}`,
   };

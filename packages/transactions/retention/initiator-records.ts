@@ -30,6 +30,7 @@ export class InitiatorRecords extends PostgresRecords {
     });
     this.latest = {
       name: `${schema}-latest-intent`,
+      isBackground: true,
       text: `SELECT id FROM ${schema}.${table} ORDER BY id DESC LIMIT 1`,
     };
     this.closeIds = { name: `${schema}-close-ids`, text: `SELECT ${schema}.close_ids($1)` };

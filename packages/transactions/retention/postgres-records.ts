@@ -36,6 +36,7 @@ const findPreparedBatch: Statement<unknown> = {
 /** Returns a row while `evolve` copies data into this database. write-block.ts marks this with a comment on the schema. */
 const findCopyInProgress: Statement<unknown> = {
   name: 'retention-copy-in-progress',
+  isBackground: true,
   text: `SELECT FROM pg_namespace WHERE nspname = 'evolve_fence' AND obj_description(oid, 'pg_namespace') = 'target'`,
 };
 
@@ -96,6 +97,7 @@ function progressOf({ schema, deletable }: WorkingTables): Statement<ProgressRow
   );
   return {
     name: `${schema}-retention-progress`,
+    isBackground: true,
     text: `
       SELECT horizon, least(${nextPages.join(', ')}) AS "nextPage",
         ARRAY(SELECT gid FROM ${schema}.retained WHERE gid >= $1 ORDER BY gid LIMIT ${maxListedGids})::text[] AS retained

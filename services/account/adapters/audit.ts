@@ -11,6 +11,7 @@ import {
 import {
   checkInvariant,
   checkPrepared,
+  serverFor,
   undecidedAfterSeconds,
   checkUndecided,
   type AuditSource,
@@ -117,15 +118,14 @@ export class AccountAudit implements AuditSource {
   }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
+    const sql = serverFor(this.database, request);
     const [[sums], [held], buckets, prepared, ofBalances, ...ofTransfers] = await Promise.all([
-      this.database.run(totals, []),
-      this.database.run(holds, []),
+      sql.run(totals, []),
+      sql.run(holds, []),
       request?.withoutBuckets === true ? [] : readBuckets(this.database, moneyBook),
       checkPrepared(this.database),
-      checkInvariant(this.database, balanceInvariant, 'account-balance-invariant'),
-      ...transferInvariants.map((one, index) =>
-        checkInvariant(this.database, one, `transfer-invariant-${index + 1}`),
-      ),
+      checkInvariant(sql, balanceInvariant, 'account-balance-invariant'),
+      ...transferInvariants.map((one, index) => checkInvariant(sql, one, `transfer-invariant-${index + 1}`)),
     ]);
     const { opening = 0, balances = 0, taken = 0 } = sums ?? {};
     const invariant = {

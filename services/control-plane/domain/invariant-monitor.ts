@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { AuditSource } from '#transactions/audit/audit.js';
 import { allGids } from '#transactions/retention/gid-range.js';
 import type { WorkingRecords } from '#transactions/retention/working-records.js';
 import type { Log } from '#transactions/runtime/observers.js';
@@ -103,6 +104,9 @@ export class InvariantMonitor {
 /**
  * Checks the invariants once, and rejects if a service is unavailable. That includes the coordinator, although the check
  * does not read its log: while the coordinator is down, its open transactions look like violations.
+ *
+ * The check reads the replicas, so that it takes no time from the orders on the primary. A replica can lag, and has its
+ * own clock. So a violation counts only if a second check finds it on the primaries.
  */
 export async function checkIfAvailable(books: Books, log: WorkingRecords | undefined): Promise<Verdict> {
   const { account, inventory, order, added = [] } = books;
@@ -115,10 +119,26 @@ export async function checkIfAvailable(books: Books, log: WorkingRecords | undef
       log && probe('coordinator', log),
     ]);
   await probeAll();
+  const ofReplicas = await checkInvariants(onReplicas(books), 0);
+  if (ofReplicas.ok) return ofReplicas;
   const verdict = await checkInvariants(books, 0);
   // Probe again, and reject if a service has crashed during the check, because that may have caused the violation.
   if (!verdict.ok) await probeAll();
   return verdict;
+}
+
+function onReplicas({ account, inventory, order, added = [] }: Books): Books {
+  const onReplica = (source: AuditSource): AuditSource => ({
+    records: source.records,
+    summarize: (request) => source.summarize({ withoutBuckets: true, ...request, fromReplica: true }),
+    readPage: (request) => source.readPage({ ...request, fromReplica: true }),
+  });
+  return {
+    account: onReplica(account),
+    inventory: onReplica(inventory),
+    order: onReplica(order),
+    added: added.map((books) => ({ ...books, source: onReplica(books.source) })),
+  };
 }
 
 /** Rejects unless the service can read its database in time. */

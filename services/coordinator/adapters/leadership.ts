@@ -29,6 +29,7 @@ interface LeaseRow {
 
 const readLease: Statement<LeaseRow> = {
   name: 'leadership-look',
+  isBackground: true,
   text: `
     SELECT holder, renewed_at::text AS renewal,
       NOT ${olderThan('renewed_at', `$1 * interval '1 millisecond'`)} AS "looksFresh"
@@ -79,6 +80,7 @@ const catchUp: Statement<{ isBehind: boolean }> = {
 
 const renew: Statement<{ term: number }> = {
   name: 'leadership-renew',
+  isBackground: true,
   text: 'UPDATE coordinator.leadership SET renewed_at = clock_timestamp() WHERE term = $1 RETURNING term',
   hasWritten: anyRow,
 };

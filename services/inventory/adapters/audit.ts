@@ -9,6 +9,7 @@ import {
 } from '#generated/tristate/audit/v1/audit.js';
 import {
   checkPrepared,
+  serverFor,
   undecidedAfterSeconds,
   checkUndecided,
   type AuditSource,
@@ -92,7 +93,7 @@ export class InventoryAudit implements AuditSource {
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const [[row], buckets, prepared] = await Promise.all([
-      this.database.run(wrongSkus, []),
+      serverFor(this.database, request).run(wrongSkus, []),
       request?.withoutBuckets === true ? [] : readBuckets(this.database, stockBook),
       checkPrepared(this.database),
     ]);

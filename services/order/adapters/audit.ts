@@ -14,6 +14,7 @@ import {
   statementName,
   pendingContent,
   checkPrepared,
+  serverFor,
   type AuditSource,
   type BookQuery,
 } from '#transactions/audit/audit.js';
@@ -112,12 +113,12 @@ export class OrderAudit implements AuditSource {
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const [open, money, stock, sums, prepared, ofTotals] = await Promise.all([
-      this.ofAll((shard) => shard.run(pending, [])),
+      this.ofAll((shard) => serverFor(shard, request).run(pending, [])),
       request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, moneyBook)),
       request?.withoutBuckets === true ? [] : this.ofAll((shard) => readBuckets(shard, stockBook)),
-      this.ofAll((shard) => shard.run(confirmed, [])),
+      this.ofAll((shard) => serverFor(shard, request).run(confirmed, [])),
       checkPrepared(...this.shards),
-      this.checkTotals(),
+      this.checkTotals(request),
     ]);
     const lost = open.filter((order) => order.lost).map(({ id }) => id);
     const invariant = {
@@ -156,8 +157,8 @@ export class OrderAudit implements AuditSource {
   }
 
   /** The account service debits any total that it is given, so the comparison of the books cannot find a wrong total. */
-  private async checkTotals(): Promise<SummarizeReply['laws'][number]> {
-    const found = await this.ofAll((shard) => shard.run(wrongTotals, []));
+  private async checkTotals(request?: SummarizeRequest): Promise<SummarizeReply['laws'][number]> {
+    const found = await this.ofAll((shard) => serverFor(shard, request).run(wrongTotals, []));
     const ids = found.flatMap((shard) => shard.ids ?? []);
     const orders = found.reduce((sum, { count }) => sum + count, 0);
     return {

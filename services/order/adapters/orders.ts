@@ -105,6 +105,7 @@ const neverResumed = Object.entries(commitProtocols).flatMap(([name, { recovers 
 /** Orders whose protocol does not recover are never finished later. Orders without prices have not started. */
 const unfinished: Statement<OrderRow> = {
   name: 'orders-unfinished',
+  isBackground: true,
   text: `
     SELECT ${columns} FROM orders.orders
     WHERE status = 'PENDING' AND (protocol NOT IN (${neverResumed.join(', ')}, 'best-effort') OR total_minor IS NULL)

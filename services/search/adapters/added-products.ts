@@ -18,6 +18,7 @@ interface AddedRow {
 /** $1: a pg_snapshot. Selects products that are visible now, and not in the snapshot. */
 export const addedProducts: Statement<AddedRow> = {
   name: 'search-added-products',
+  isBackground: true,
   text: `
     SELECT now.snapshot, now.written, now.flushed, added.sku, added.name
     FROM (

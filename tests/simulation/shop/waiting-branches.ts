@@ -9,7 +9,7 @@ const inDoubtAfterMs = 3_000;
 /** Rows of the branches that have waited too long for a decision, for the scanner of a participant. */
 export function findWaiting(database: ParticipantDatabase, nowMs: number): object[] {
   const { branch, prepared, fences, markers, tried } = database;
-  const rows: object[] = [];
+  const rows: object[] = prepared.size + tried.size > 0 ? [{ kind: 'open' }] : [];
   for (const { gid, name, sinceMs } of prepared.values()) {
     const isThreePhase = name.endsWith('/3pc');
     if (!isWaitingPrepared({ name, sinceMs }, markers.get(gid), nowMs)) continue;

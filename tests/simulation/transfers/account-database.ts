@@ -304,7 +304,12 @@ export class AccountDatabase implements TransactionalTables<Work> {
       return { kind, gid, branch: Number(branch), ageMs: nowMs - sinceMs };
     });
     const tried = this.all('branch').filter(({ isTried, atMs }) => isTried && isInDoubt(atMs, nowMs));
-    return [...prepared, ...tried.map(({ gid, branch }) => ({ kind: 'tried', gid, branch }))];
+    const isOpen = this.prepared.size > 0 || this.all('branch').some(({ isTried }) => isTried);
+    return [
+      ...(isOpen ? [{ kind: 'open' }] : []),
+      ...prepared,
+      ...tried.map(({ gid, branch }) => ({ kind: 'tried', gid, branch })),
+    ];
   }
 
   private lockOf(row: string): number[] {

@@ -66,6 +66,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a participant without open branches stops looking for them',
     of: '2pc',
     plant: participants.restsForever,
+    firstSeed: 17_200,
     breaks: [ends, settles],
   },
   {
@@ -291,6 +292,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a branch in doubt is aborted before the open transactions are read',
     of: '2pc',
     plant: surroundings.answersBeforeReading,
+    firstSeed: 13_300,
     breaks: [one, stays, together, told, ends],
   },
   {

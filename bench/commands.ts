@@ -283,7 +283,9 @@ function addReleaseBenches(program: Command): void {
     .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
     .action(benchAction('reload', benchReload, reloadTable));
   addBench('order-rate', 3)
-    .description('orders a second in the default shop, beside the last release without layouts')
+    .description('orders a second in the default shop, beside an earlier release')
+    .option('--release <commit>', 'the earlier release; the default is the last without layouts', '7acfcf37')
+    .option('--customers <number>', 'customers in the closed loop', wholeNumber(1, 1_000), 32)
     .action(benchAction('order-rate', benchOrderRate, orderRateTable));
   addBench('quiet', 3)
     .description('statements and CPU time of an idle shop, beside version 0.6.0')

@@ -3,17 +3,16 @@ import { responsesPerSecondOf, withStartedShop, type StartedShop } from '../idle
 import { describeMachine } from '../report/machine.js';
 import { buildVersions, measureAlternately, type Comparison } from './versions.js';
 
-/** The commit of the last release that always keeps all databases in one PostgreSQL cluster. */
-const release = '7acfcf37';
-const plan = { customers: 32, warmUpSeconds: 12, seconds: 15 };
+const times = { warmUpSeconds: 12, seconds: 15 };
 
 /** Each measurement in `rounds` is a rate in orders per second. */
-export type OrderRateResult = Comparison<number> & typeof plan;
+export type OrderRateResult = Comparison<number> & typeof times & { readonly customers: number };
 
 export async function benchOrderRate(
-  { rounds }: { rounds: number },
+  { rounds, release, customers }: { rounds: number; release: string; customers: number },
   progress: Progress,
 ): Promise<OrderRateResult> {
+  const plan = { ...times, customers };
   const roots = await buildVersions(release, progress);
   const machine = describeMachine({});
   const args = `load --closed --scenario order --connections ${plan.customers} --clients ${plan.customers} --warm-up ${plan.warmUpSeconds} --duration ${plan.seconds} --json`;

@@ -212,7 +212,9 @@ export class ClusterMonitor implements PrimarySource, Members {
   }
 
   private get mustWait(): boolean {
-    return this.primary !== undefined && (this.awaitsProbe || this.current() === undefined);
+    const { primary, pace } = this;
+    if (primary === undefined) return false;
+    return this.awaitsProbe || pace.needsProof(primary.leaseDeadline.untilMs, performance.now());
   }
 
   private releaseWaiting(): void {

@@ -1,3 +1,5 @@
+import { timings } from './cluster.js';
+
 export const probeTimings = {
   /** Interval of the probes of the primary while the process works. */
   busyMs: 250,
@@ -11,6 +13,10 @@ const { busyMs, restingMs, restAfterMs } = probeTimings;
 
 /** The part of the lease that a resting process cannot prove, because its earlier probe is older than a busy process's. */
 export const graceMs = restingMs - busyMs;
+/** The lease that one probe proves to a busy process. No grace period ends later, so that no failover is noticed later. */
+const busyLeaseMs = timings.leaseMs - 2 * busyMs;
+/** A statement that is sent this shortly before a grace period might lose its response, so it waits too. */
+const responseMs = 100;
 
 /**
  * Decides how often a process probes the primary.
@@ -24,6 +30,8 @@ export class ProbePace {
   /** End of the grace period, by the monotonic clock. */
   graceUntilMs = Number.NEGATIVE_INFINITY;
   private busyUntilMs = Number.NEGATIVE_INFINITY;
+  /** True if the process has rested since its latest proof. The next proof then counts from an old probe too. */
+  private hasRested = false;
 
   isResting(nowMs: number): boolean {
     return nowMs >= this.busyUntilMs;
@@ -31,6 +39,7 @@ export class ProbePace {
 
   /** Work has arrived, or the lease is in doubt. */
   wake(nowMs: number): void {
+    this.hasRested ||= this.isResting(nowMs);
     this.busyUntilMs = nowMs + restAfterMs;
   }
 
@@ -40,8 +49,15 @@ export class ProbePace {
    * @returns false if the lease is too short for a rest, for example because renewals are missing
    */
   proven(untilMs: number, nowMs: number): boolean {
-    if (this.isResting(nowMs)) this.graceUntilMs = untilMs + graceMs;
+    if (this.hasRested || this.isResting(nowMs))
+      this.graceUntilMs = Math.min(untilMs + graceMs, nowMs + busyLeaseMs);
+    this.hasRested = false;
     return untilMs - nowMs >= restingMs + busyMs;
+  }
+
+  /** Whether a statement must wait for a longer lease than the lease that ends at `untilMs`. */
+  needsProof(untilMs: number, nowMs: number): boolean {
+    return nowMs > (this.graceUntilMs > untilMs ? untilMs - responseMs : untilMs);
   }
 
   /** The process has left the primary, so there is no lease to wait for. */

@@ -56,12 +56,13 @@ function compile(url, name) {
   const source = readFileSync(url);
   const key = zlib.crc32(source, zlib.crc32(describeRuntime()));
   const path = cachePathOf(name);
-  const cachedData = readCache(path, key);
+  const ownCache = readCache(path, key);
+  const cachedData = ownCache ?? borrowCache(key);
   // Node keeps a long Latin-1 text outside of the heap, where it neither counts for the limit nor causes collections.
   const text = source.toString(isAscii(source) ? 'latin1' : 'utf8');
   const script = new Script(text, { filename: url.href, cachedData });
   // V8 rejects a cache that was created with other V8 flags. A rejected cache is rewritten, like a missing cache.
-  if (cachedData === undefined || script.cachedDataRejected) unsaved = { script, path, key };
+  if (ownCache === undefined || script.cachedDataRejected) unsaved = { script, path, key };
   return script.runInThisContext();
 }
 
@@ -90,6 +91,23 @@ function readCache(path, key) {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Returns the bytecode that another program of the same script has cached, if any. The services run mostly the same
+ * functions at their start.
+ * @param {number} key
+ */
+function borrowCache(key) {
+  try {
+    for (const name of readdirSync(codeCacheFolder).filter((file) => file.endsWith('.bin'))) {
+      const bytecode = readCache(join(codeCacheFolder, name), key);
+      if (bytecode !== undefined) return bytecode;
+    }
+  } catch {
+    // No program has written a cache yet.
+  }
+  return undefined;
 }
 
 /** Writes the bytecode of all functions that have run so far, unless this process has started from the cache. */

@@ -1,5 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, describe, expect, it } from '@jest/globals';
@@ -40,6 +49,19 @@ describe('the code cache', () => {
     const limits = ['--max-old-space-size=64', '--max-semi-space-size=1', '--initial-old-space-size=48'];
     expect(runProgram(body, limits)).toBe('true');
     expect(inode()).toBe(first);
+  });
+
+  it('is borrowed from another program of the same script', () => {
+    // A cache has the bytecode of all functions that have run, so its size shows a function that only the lender ran.
+    const statements = 'globalThis.count++;'.repeat(5_000);
+    const body = `function long() { ${statements} } if (process.title === 'lender') long();`;
+    runProgram(body);
+    const aloneBytes = statSync(cacheFile).size;
+    rmSync(cacheFile);
+    runProgram(body, ['--title=lender']);
+    renameSync(cacheFile, join(folder, 'cache/lender.bin'));
+    expect(runProgram(body)).toBe('');
+    expect(statSync(cacheFile).size).toBeGreaterThan(aloneBytes + 5_000);
   });
 
   it('is not used for a changed source of the same length, which V8 would accept', () => {

@@ -19,6 +19,7 @@ const hashBuildTools = () => hashFiles([...listFiles('bootstrap', '.mjs'), 'pack
 const loadedBuildTools = hashBuildTools();
 await setUpWithServers(progress, { verbose: true, buildsApart: true }).catch(tell);
 // These modules need the packages and the build.
+const { translateDecorators } = await import('./compile.mjs');
 const { Reloader } = await import('./reloader.mjs');
 const { watchSources } = await import('./watch-sources.mjs');
 
@@ -47,6 +48,8 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'])
   });
 // A file was saved during the first build.
 if (findBuildWork()) request();
+// Loads TypeScript, for which the first save of a controller would otherwise wait.
+translateDecorators('@Controller()\nclass First {}', 'first.ts');
 
 function startShop({ isFirst }) {
   reloader.noteStart();

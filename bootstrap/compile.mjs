@@ -4,10 +4,13 @@ import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 
 import { hashFiles, listSources, readStamp, root } from './folders.mjs';
+import { allEnded } from './run-command.mjs';
 
 const MANIFEST = 'dist/.sources.json';
 /** The time of one call of esbuild grows with the square of the number of its entry points. */
 const BATCH_FILES = 100;
+/** esbuild continues with other batches while this process translates the decorators of a batch. */
+const PARALLEL_BATCHES = 6;
 
 /** A decorator at the start of a line, of a parameter, or after `export`. */
 const decoratorPattern = /(?:^|[(,]|\bexport)[ \t]*@[\w$.]+(?:[(<]|$)/m;
@@ -101,7 +104,10 @@ export async function compileSources() {
   if (done.size === 0) rmSync(join(root, MANIFEST), { force: true });
   else writeFileSync(join(root, MANIFEST), JSON.stringify(hashes, [...done]));
   const changed = sources.filter((path) => !done.has(path));
-  while (changed.length > 0) await compileBatch(changed.splice(0, BATCH_FILES));
+  const compileRest = async () => {
+    while (changed.length > 0) await compileBatch(changed.splice(0, BATCH_FILES));
+  };
+  await allEnded(Array.from({ length: PARALLEL_BATCHES }, compileRest));
   writeFileSync(join(root, MANIFEST), JSON.stringify(hashes));
 }
 

@@ -18,19 +18,44 @@ const INSTALL_OPTIONS = [
   '--no-dry-run',
 ];
 
-export function findPackagesWork() {
+/** The development packages that neither the build nor the shop needs. They take more than half of an installation's time. */
+export const CHECK_PACKAGES = [
+  '@jest/globals',
+  '@nestjs/testing',
+  'axe-core',
+  'class-transformer',
+  'class-validator',
+  'fast-check',
+  'jest',
+  'openapi-fetch',
+  'openapi-typescript',
+  'oxfmt',
+  'oxlint',
+  'oxlint-tsgolint',
+  'playwright-core',
+];
+
+/** With `isForShop`, the first installation omits `CHECK_PACKAGES`. The next call without that option adds them. */
+export function findPackagesWork({ isForShop = false } = {}) {
   const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
   const wanted = hashFiles(['package-lock.json'], `${process.platform}-${process.arch}`);
-  if (readStamp(PACKAGES_STAMP) === wanted) return undefined;
-  const done = () => writeFileSync(join(root, PACKAGES_STAMP), wanted);
+  const withoutChecks = `${wanted} without the packages for checks`;
+  const stamp = readStamp(PACKAGES_STAMP);
+  if (stamp === wanted || (isForShop && stamp === withoutChecks)) return undefined;
+  const done = (text = wanted) => writeFileSync(join(root, PACKAGES_STAMP), text);
   if (installedMatches(JSON.parse(lock))) {
     done();
     return undefined;
   }
+  // `npm ci` would first remove the packages of a running shop.
+  const command = stamp === withoutChecks ? ['install', '--no-save', '--ignore-scripts'] : ['ci'];
   return async (report) => {
-    report('npm ci');
-    if (!(await installFromTarballUrls(JSON.parse(lock))))
-      await runCommand('npm', ['ci', ...INSTALL_OPTIONS], { cwd: root });
+    report(`npm ${command[0]}`);
+    if (await installFromTarballUrls(JSON.parse(lock), isForShop ? CHECK_PACKAGES : []))
+      return done(isForShop ? withoutChecks : wanted);
+    // An interruption can leave a part of a package, which only `npm ci` replaces.
+    rmSync(join(root, PACKAGES_STAMP), { force: true });
+    await runCommand('npm', [...command, ...INSTALL_OPTIONS], { cwd: root });
     done();
   };
 }
@@ -40,9 +65,10 @@ export function findPackagesWork() {
  * versions of each package, only to find its tarball. This function runs `npm ci` on a copy of the lock file that has
  * the usual tarball URLs of the user's registry. npm still checks each tarball against the hash in the lock file.
  * @param {{ packages: Record<string, { name?: string, version: string, resolved?: string }> }} lock
+ * @param {string[]} omitted development packages
  * @returns {Promise<boolean>} false if the shortcut does not apply or has failed, as with a registry that has other URLs
  */
-async function installFromTarballUrls(lock) {
+async function installFromTarballUrls(lock, omitted) {
   const packages = Object.entries(lock.packages).filter(([path]) => path !== '');
   if (['node_modules', '.npmrc'].some((name) => existsSync(join(root, name)))) return false;
   if (packages.some(([, { resolved }]) => resolved !== undefined)) return false;
@@ -54,6 +80,7 @@ async function installFromTarballUrls(lock) {
       entry.resolved = `${registry.replace(/\/$/, '')}/${name}/-/${basename(name)}-${entry.version}.tgz`;
     }
     const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+    for (const name of omitted) delete manifest.devDependencies[name];
     mkdirSync(cwd, { recursive: true });
     writeFileSync(join(cwd, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
     writeFileSync(join(cwd, 'package-lock.json'), JSON.stringify(lock));

@@ -36,6 +36,15 @@ export function runCommand(
   });
 }
 
+/**
+ * Like `Promise.all`, but throws only after all tasks have ended.
+ * @param {Promise<unknown>[]} tasks
+ */
+export async function allEnded(tasks) {
+  await Promise.allSettled(tasks);
+  await Promise.all(tasks);
+}
+
 /** A failure that is told to the user as it is, without a stack. */
 export class Failure extends Error {
   constructor(message, output = '') {

@@ -16,9 +16,10 @@ export async function runTool(
 
   // Only a command's own result belongs on its output.
   const progress = newProgress(toStderr ? { stream: process.stderr } : {});
+  const options = { verbose, isForShop: entry.startsWith('bundle/') };
   try {
-    if (usesParts(args)) await setUpWithServers(progress, { verbose, buildsApart: true });
-    else await setUp(progress, { verbose });
+    if (usesParts(args)) await setUpWithServers(progress, { ...options, buildsApart: true });
+    else await setUp(progress, options);
   } catch (error) {
     tell(error);
   }

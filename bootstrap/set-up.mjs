@@ -5,7 +5,7 @@ import { alone } from './alone.mjs';
 import { hashFiles, isCheckout, listFiles, listSources, readStamp, root } from './folders.mjs';
 import { withImports } from './imports.mjs';
 import { findPackagesWork } from './packages.mjs';
-import { Failure, runCommand } from './run-command.mjs';
+import { allEnded, Failure, runCommand } from './run-command.mjs';
 
 const TYPES_STAMP = 'generated/.stamp';
 const BUILD_STAMP = 'dist/.stamp';
@@ -17,12 +17,14 @@ const TYPES_TEMPLATES = ['bootstrap/buf.gen.yaml', 'bootstrap/buf.gen.store.yaml
 /**
  * Brings packages, generated types and the build up to date. A part that is up to date costs a hash of its
  * sources, and is reported only when `verbose`. With `buildsApart`, a child process builds: the compilers would stay in
- * the memory of this process. With `isPaced`, that child pauses while all cores are busy.
+ * the memory of this process. With `isPaced`, that child pauses while all cores are busy. With `isForShop`, the
+ * packages for tests and lint may be missing afterwards.
  */
-export async function setUp(progress, { verbose = false, buildsApart = false, isPaced = false } = {}) {
+export async function setUp(progress, options = {}) {
+  const { verbose = false, buildsApart = false, isPaced = false, isForShop = false } = options;
   if (!isCheckout) return requireBuild();
   const parts = [
-    ['packages', findPackagesWork],
+    ['packages', () => findPackagesWork({ isForShop })],
     ['types from proto/', findTypesWork],
     ['build', buildsApart ? () => findBuilderWork(isPaced) : findBuildWork],
   ];
@@ -63,12 +65,12 @@ export async function setUpWithServers(progress, options) {
 }
 
 /**
- * Like `Promise.all`, but throws only after all tasks have ended.
- * @param {Promise<unknown>[]} tasks
+ * For a process that ends after its build, as esbuild then does too. esbuild is a third faster if it collects garbage only
+ * near a limit. The bundles keep about 400 MiB alive, so at the lower limit the collector still takes a quarter of the time.
  */
-async function allEnded(tasks) {
-  await Promise.allSettled(tasks);
-  await Promise.all(tasks);
+export function deferBuildGarbageCollection() {
+  const limitMiB = process.availableMemory() > 4 * 2 ** 30 ? 1_500 : 600;
+  Object.assign(process.env, { GOGC: 'off', GOMEMLIMIT: `${limitMiB}MiB`, ...process.env });
 }
 
 /** An installation from git with `--ignore-scripts` has neither the sources nor the build. */
@@ -152,7 +154,8 @@ async function listBuildSteps() {
   const { COMMAND_LINE_ENTRIES, bundleCommandLine, bundleServices, listServiceEntries } =
     await import('./bundle.mjs');
   const { bundlePage } = await import('./page.mjs');
-  const runScript = (script) => () => runCommand(process.execPath, [script], { cwd: root });
+  // These scripts mostly load modules, which the optimizer only slows down.
+  const runScript = (script) => () => runCommand(process.execPath, ['--no-opt', script], { cwd: root });
   const openApi = 'dist/services/monolith/write-openapi.js';
   const stagePlans = 'dist/tools/launcher/write-stage-plans.js';
   return [

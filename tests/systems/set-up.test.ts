@@ -137,15 +137,22 @@ describe('the first installation of packages', () => {
   const lock = JSON.stringify({
     packages: { '': {}, 'node_modules/a/node_modules/@b/c': { version: '1.2.3' } },
   });
-  /** The imitated npm keeps the lock file from which it has installed. */
-  const install = (check: string) => {
-    cpSync(path.join(root, 'bootstrap'), inSystem('bootstrap'), { recursive: true });
-    writeFileSync(inSystem('package.json'), '{}');
-    writeFileSync(inSystem('package-lock.json'), lock);
-    const keepLock = 'mkdir node_modules && cp package-lock.json node_modules/used.json';
-    addProgram('bin/npm', `[ "$1" = config ] && echo http://localhost/npm && exit; ${check} && ${keepLock}`);
+  const doWork = (options = {}) => {
     const module = JSON.stringify(inSystem('bootstrap/packages.mjs'));
-    expect(evaluate(`await (await import(${module})).findPackagesWork()(() => {})`).stderr).toBe('');
+    writeFileSync(inSystem('calls'), '');
+    return evaluate(
+      `await (await import(${module})).findPackagesWork(${JSON.stringify(options)})?.(() => {})`,
+    );
+  };
+  /** The imitated npm keeps the files from which it has installed. */
+  const install = (check: string, options = {}) => {
+    cpSync(path.join(root, 'bootstrap'), inSystem('bootstrap'), { recursive: true });
+    writeFileSync(inSystem('package.json'), JSON.stringify({ devDependencies: { jest: '1', added: '1' } }));
+    writeFileSync(inSystem('package-lock.json'), lock);
+    const keepLock =
+      'mkdir node_modules && cp package.json node_modules && cp package-lock.json node_modules/used.json';
+    addProgram('bin/npm', `[ "$1" = config ] && echo http://localhost/npm && exit; ${check} && ${keepLock}`);
+    expect(doWork(options).stderr).toBe('');
     expect(readFileSync(inSystem('package-lock.json'), 'utf8')).toBe(lock);
     return readFileSync(inSystem('node_modules/used.json'), 'utf8');
   };
@@ -156,6 +163,38 @@ describe('the first installation of packages', () => {
 
   it('falls back to the plain lock file if the registry has other URLs', () => {
     expect(install('! grep -q tgz package-lock.json')).toBe(lock);
+  });
+
+  it('omits the packages of the tests for the shop, and adds them when another command needs them', () => {
+    install('true', { isForShop: true });
+    const { devDependencies } = JSON.parse(readFileSync(inSystem('node_modules/package.json'), 'utf8'));
+    expect(devDependencies).toEqual({ added: '1' });
+    addProgram('bin/npm');
+    const callsOf = (options = {}) => doWork(options).stderr + calls();
+    expect(callsOf({ isForShop: true })).toBe('');
+    expect(callsOf()).toMatch(/^npm install --no-save /);
+    expect([callsOf(), callsOf({ isForShop: true })]).toEqual(['', '']);
+  });
+
+  it('installs everything again if the addition was interrupted', () => {
+    install('true', { isForShop: true });
+    addProgram('bin/npm', '[ "$1" = ci ]');
+    expect(doWork().status).toBe(1);
+    expect(doWork().status).toBe(0);
+    expect(calls()).toMatch(/^npm ci /);
+  });
+
+  it('omits no package that the shop, its tools or the examples import', () => {
+    const { stdout } = evaluate(`
+      import { readFileSync } from 'node:fs';
+      import { listFiles } from '#bootstrap/folders.mjs';
+      import { CHECK_PACKAGES } from '#bootstrap/packages.mjs';
+      const imports = new RegExp("(from |import[ (])'(" + CHECK_PACKAGES.join('|') + ")['/]");
+      const sources = ['packages', 'services', 'tools', 'examples']
+        .flatMap((folder) => [...listFiles(folder, '.ts'), ...listFiles(folder, '.tsx')])
+        .filter((file) => !/[.-](test|spec)[.]ts$/.test(file));
+      console.log(sources.filter((file) => imports.test(readFileSync(file, 'utf8'))));`);
+    expect(stdout).toBe('[]\n');
   });
 });
 

@@ -33,7 +33,14 @@ import {
   storeTable,
 } from './report/component-reports.js';
 import { dbosTable } from './report/dbos-report.js';
-import { comparisonTable, evolveTable, soakTable, verifyTable } from './report/operation-reports.js';
+import {
+  comparisonTable,
+  evolveTable,
+  firstStartTable,
+  reloadTable,
+  soakTable,
+  verifyTable,
+} from './report/operation-reports.js';
 import { orderReport } from './report/order-report.js';
 import { profileReport } from './report/profile-report.js';
 import { layoutTable, scalingTable, splitTable } from './report/scaling-report.js';
@@ -268,15 +275,11 @@ function addReleaseBenches(program: Command): void {
   addBench('start', 5)
     .description('time of `npm start` with existing data, beside the last release without a code cache')
     .action(benchAction('start', benchStart, startTable));
-  const firstStartTable = comparisonTable<number>({ 'the first npm start, s': (seconds) => seconds });
   addBench('first-start', 3)
     .description(
       'the first `npm start` of the last commit, beside version 0.6.0; needs root on Debian or Ubuntu',
     )
     .action(benchAction('first-start', benchFirstStart, firstStartTable));
-  const reloadTable = comparisonTable<number>({
-    'from a save until account serves it, s': (seconds) => seconds,
-  });
   addBench('reload', 3)
     .description('a saved line in account under `npm run dev`, beside version 0.6.0')
     .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)

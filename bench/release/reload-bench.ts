@@ -23,11 +23,15 @@ interface ReloadPlan {
   readonly stage: number;
 }
 
+export interface ReloadResult extends Comparison<number> {
+  readonly stage: number;
+}
+
 /**
  * Measures the seconds from a save until every instance of account serves it. Each version runs in a copy, and makes all
  * its rounds in one shop, because a second shop would take CPU time.
  */
-export async function benchReload(plan: ReloadPlan, progress: Progress): Promise<Comparison<number>> {
+export async function benchReload(plan: ReloadPlan, progress: Progress): Promise<ReloadResult> {
   const roots = await buildVersions(release, progress);
   const machine = describeMachine({});
   const measure = async (version: Version): Promise<number[]> => {
@@ -46,6 +50,7 @@ export async function benchReload(plan: ReloadPlan, progress: Progress): Promise
   return {
     machine,
     release,
+    stage: plan.stage,
     rounds: current.map((seconds, round) => ({ current: seconds, former: former[round] ?? NaN })),
   };
 }

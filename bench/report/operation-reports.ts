@@ -2,6 +2,7 @@ import { whole } from '#cli/reports/figures.js';
 import { formatDuration } from '#input/duration.js';
 import { median } from '#load/median.js';
 import type { EvolveBenchResult, EvolveCase } from '../evolve/evolve-result.js';
+import type { ReloadResult } from '../release/reload-bench.js';
 import type { Comparison } from '../release/versions.js';
 import type { SoakResult, SoakSample } from '../soak/soak-result.js';
 import type { VerifyBenchResult } from '../verify/verify-result.js';
@@ -69,6 +70,31 @@ export function soakTable({ stage, retentionMs, restarted, violated, samples }: 
     'heaps, MB': medianOf(({ memory }) => sumOf(valuesOf(Object.values(memory), 'heapBytes')) / 1e6),
     'resident, MB': medianOf(({ memory }) => sumOf(valuesOf(Object.values(memory), 'residentBytes')) / 1e6),
   });
+}
+
+/** Compares the seconds of version 0.6.0 and of the measured version. */
+function secondsTable(method: string, { rounds }: Comparison<number>, currentVersion: string): Table {
+  const ratios = rounds.map(({ former, current }) => current / former);
+  const rows = [
+    { version: '0.6.0', seconds: valuesOf(rounds, 'former'), ratio: '1' },
+    { version: currentVersion, seconds: valuesOf(rounds, 'current'), ratio: spread(ratios, { digits: 2 }) },
+  ];
+  return tableOf(`${method}; median and range of ${rounds.length} rounds.`, rows, {
+    version: ({ version }) => version,
+    seconds: ({ seconds }) => spread(seconds, { digits: 1 }),
+    'ratio within a round': ({ ratio }) => ratio,
+  });
+}
+
+export function firstStartTable(result: Comparison<number>, currentVersion = 'this checkout'): Table {
+  const method =
+    'From `npm start` in a new clone until the shop is ready, on a machine without nginx, Redis, PostgreSQL 18 and download caches. The versions alternate';
+  return secondsTable(method, result, currentVersion);
+}
+
+export function reloadTable(result: ReloadResult, currentVersion = 'this checkout'): Table {
+  const method = `From the save of a controller under \`npm run dev\` at stage ${result.stage} until all instances of account serve the new route. The versions run one after the other, each with all its saves in one shop`;
+  return secondsTable(method, result, currentVersion);
 }
 
 /**

@@ -3,14 +3,16 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import type { ReloadResult } from '../release/reload-bench.js';
 import { stallTable, type StallResult } from '../release/stall-result.js';
+import type { Comparison } from '../release/versions.js';
 import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
 import { dbosTable } from './dbos-report.js';
 import { renderHeadlines } from './headlines.js';
 import type { Machine } from './machine.js';
-import { evolveTable } from './operation-reports.js';
+import { evolveTable, firstStartTable, reloadTable } from './operation-reports.js';
 import { orderTable } from './order-report.js';
 import { adoptNewResults, readRecords, readResult } from './results-folder.js';
 import { originOf, type Section, type Table } from './section.js';
@@ -46,6 +48,12 @@ export function readSections(): Section[] {
     benchSection('Database failover with Patroni', 'failover', failoverTable),
     benchSection('Store beside etcd', 'store', storeTable),
     benchSection('Load tester', 'load', loadTesterTable),
+    benchSection('First start', 'first-start', (result: Comparison<number>) =>
+      firstStartTable(result, versionOf(result.machine)),
+    ),
+    benchSection('From a save to the running shop', 'reload', (result: ReloadResult) =>
+      reloadTable(result, versionOf(result.machine)),
+    ),
     ...readRecords(),
   ].map(omitCompetingColumns);
 }

@@ -78,12 +78,12 @@ function countStatements({ state, record }: StartedShop): Promise<number> {
   });
 }
 
-export function quietTable(result: QuietResult): Table {
+export function quietTable(result: QuietResult, currentVersion = 'this checkout'): Table {
   const table = comparisonTable<QuietRound>({
     'statements a second on the primary': (round) => round.statements,
     'with four instances of each service instead of two': (round) => round.statementsOfFour,
     'CPU ms a second, all processes': (round) => round.cpuMs,
   })(result);
   const method = `The shop of \`npm start\` without requests, beside version 0.6.0 on the same machine, for ${seconds} s after a warm-up of ${warmUpSeconds} s. The statements are PostgreSQL's count of transactions. Median and range of ${result.rounds.length} pairs of new shops; each ratio is taken within a pair.`;
-  return { ...table, method };
+  return { ...table, method, columns: ['figure', '0.6.0', currentVersion, 'ratio'] };
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { newProgress } from '#bootstrap/progress.mjs';
+import { waitFor } from '#client/wait-for.js';
 import { outcomeOf, type Outcome } from '#contract/console/attempt-outcome.js';
 import type { BalancingUpdate } from '#contract/console/balancing.js';
 import {
@@ -24,7 +25,6 @@ import { withCleanup } from '#hosts/cleanup.js';
 import { Launcher, type LauncherOptions } from '#launcher/launcher.js';
 import { findFreePorts } from '#launcher/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { frontDoorStrategies } from '#protocols/balancing/strategy.js';
 import { ConsoleSession } from './shop/console-session.js';
 
 const usage = `Usage: npm run record-talks [-- --only growth|split-brain|balancing] [--port NUMBER]
@@ -47,6 +47,7 @@ const recordedMs = { healthy: 4_000, keptDown: 10_000 };
 /** How long each phase of the split-brain recording lasts, so that an audience has time to read its caption. */
 const phaseMs = 5_000;
 const maxPhaseMs = 30_000;
+const maxTourMs = 120_000;
 
 export async function main(args: string[]): Promise<void> {
   const options = { port: { type: 'string' }, only: { type: 'string' }, help: { type: 'boolean' } } as const;
@@ -133,7 +134,7 @@ async function recordBalancing({ session, stopVisitors }: RecordedShop): Promise
   stopVisitors();
   const updates: BalancingUpdate[] = [];
   await session.follow('/api/balancing/live', (update: BalancingUpdate) => updates.push(update));
-  const show = async (change: object, forMs = phaseMs + 1_250): Promise<void> => {
+  const show = async (change: object, forMs = pollIntervalMs): Promise<void> => {
     await session.call('POST', '/api/balancing', change);
     await delay(forMs);
   };
@@ -141,9 +142,12 @@ async function recordBalancing({ session, stopVisitors }: RecordedShop): Promise
   await show({ load: { scenario: 'hot-sku', rate: 200 } }, warmUpMs);
   await session.call('DELETE', '/api/balancing');
   await delay(pollIntervalMs);
-  await show({ load: { scenario: 'hot-sku', rate: 100 } });
-  await show({ fault: { name: 'inventory-2', verb: 'slow', isOn: true } });
-  for (const frontDoor of frontDoorStrategies.slice(1)) await show({ balancing: { frontDoor } });
+  const fault = { name: 'inventory-2', verb: 'slow', isOn: true };
+  await show({ load: { scenario: 'hot-sku', rate: 100 }, fault, tour: true });
+  await waitFor(() => updates.at(-1)?.tour === undefined, { timeoutMs: maxTourMs });
+  await delay(2 * pollIntervalMs);
+  if (updates.findLast(({ ranking }) => ranking)?.ranking?.verdict !== 'winner')
+    throw new Error('The tour named no winner. Stop other programs, and record again.');
   // The history began anew after the warm-up.
   const first = updates.findLastIndex(({ isComplete }) => isComplete);
   save('balancing', { recordedAt: new Date().toISOString(), updates: updates.slice(first) });

@@ -33,8 +33,8 @@ export function describeLoad(underTest: () => ConsoleUnderTest): void {
     await row(/round-robin.*slow 200 ms: inventory-2/).waitFor();
     await watched.page.locator('[data-instance=inventory-2] .queue-dots i').nth(4).waitFor();
     await press('least-conn');
-    await row(/least-conn/, '[data-note=best]').waitFor();
-    expect(await watched.page.locator('.advice').innerText()).toContain('Best so far: least-conn');
+    await watched.page.locator('.ranking [data-note=best]', { hasText: 'least-conn' }).waitFor();
+    expect(await watched.page.locator('.advice').innerText()).toContain('least-conn wins: it sees the queue');
   }, 120_000);
 
   it('saves an experiment with a variant for each period', async () => {
@@ -51,6 +51,23 @@ export function describeLoad(underTest: () => ConsoleUnderTest): void {
       })),
     );
   });
+
+  it('continues a tour after a reload and a look at Topology, until another strategy is chosen', async () => {
+    const { page } = watched;
+    const tryAll = page.getByRole('button', { name: 'Try all six', disabled: false });
+    await tryAll.click();
+    await page.locator('.advice progress').waitFor();
+    await page.reload();
+    await page.getByRole('link', { name: 'Topology', exact: true }).click();
+    await page.locator('[data-node=inventory-2]').waitFor();
+    await page.getByRole('link', { name: 'Load', exact: true }).click();
+    // On a busy machine, the warm-up rightly ends the tour.
+    await page.getByText(/[2-6] of 6|even without a fault/).waitFor({ timeout: 60_000 });
+    await press('least-conn');
+    await tryAll.waitFor();
+    await page.locator('[data-instance=inventory-2] [aria-pressed=true]', { hasText: 'Slow' }).waitFor();
+    expect((await control.balancing.read()).frontDoor).toBe('least-conn');
+  }, 120_000);
 
   it("marks a change from elsewhere, and shows another tool's load with the servers' figures", async () => {
     await control.balancing.change({ grpc: 'ewma' });

@@ -25,20 +25,29 @@ function save(...rows) {
       isShort,
     }),
   );
-  return readExperiment(new Source('saved', toExperimentFile(periods, { stage: 10, processes }, true)));
+  const settings = periods
+    .filter(({ conditions, isShort }) => conditions.faults.length > 0 && !isShort)
+    .sort((left, right) => left.slow - right.slow)
+    .map(({ conditions, slow }) => ({ conditions, note: slow < 20 ? 'best' : undefined }));
+  const ranking = settings.some(({ note }) => note) ? { slowLimitMs: 100, settings } : undefined;
+  return readExperiment(
+    new Source('saved', toExperimentFile(periods, ranking, { stage: 10, processes }, true)),
+  );
 }
 
-test("the answer compares the screen's winner with its worst rival, also after later periods", () => {
-  const { answer } = save(
+test('the answer begins with all winners, and the run must confirm that they beat each loser', () => {
+  const { answer, expectations } = save(
     ['round-robin', 150],
+    ['random-two', 14],
     ['least-conn', 15],
-    ['ip-hash', 0],
+    ['ip-hash', 200],
     ['least-conn', 15, { isShort: true }],
     ['round-robin', 0, { faults: [] }],
   );
-  expect(answer.en[0]).toMatch(/^On the screen: “2 least-conn, slow”\./);
-  expect(new Set(answer.en.flatMap(({ variant }) => variant ?? []))).toEqual(
-    new Set(['2 least-conn, slow', '1 round-robin, slow']),
+  expect(answer.en[0]).toBe('“least-conn” and “random-two” win, with ');
+  expect(answer.en.flatMap(({ variant }) => variant ?? [])).toEqual(['least-conn', 'random-two', 'ip-hash']);
+  expect(expectations.filter(({ other }) => other)).toMatchObject(
+    ['round-robin', 'ip-hash'].map((other) => ({ variants: ['least-conn', 'random-two'], other, max: 1 })),
   );
 });
 
@@ -48,13 +57,15 @@ test('the file has no answer if the screen has named no winner', () => {
 
 test('the name of a variant has the conditions that differ, as far as they fit', () => {
   const { variants } = save(
-    ['weighted', 150],
-    ['weighted', 15, { eject: true }],
-    ['consistent-hash', 90, { eject: true, grpc: 'ewma', weights: { 'inventory-2': 25 }, rate: 50 }],
+    ['weighted', 0, { faults: [] }],
+    ['weighted', 150, { rate: 50 }],
+    ['weighted', 15, { eject: true, weights: { 'inventory-2': 25 } }],
+    ['weighted', 90, { eject: true, weights: { 'inventory-2': 50 } }],
   );
   expect(variants.map(({ name }) => name)).toEqual([
-    '1 weighted, rate 100',
-    '2 weighted, ejection, rate 100',
-    '3 consistent-hash, ejection, ewma',
+    'weighted, no fault',
+    'weighted, rate 50',
+    'weighted, ejection',
+    'weighted, ejection 4',
   ]);
 });

@@ -2,13 +2,11 @@ import {
   historyLimits,
   type BalancedInstance,
   type BalancingUpdate,
+  type Conditions,
   type Figures,
   type Period,
 } from './balancing.js';
 import { sumOf } from './latencies.js';
-
-/** Smaller differences also occur between two periods of the same strategy on a busy machine. */
-const clearDifference = { share: 0.05, standardErrors: 3, meanFactor: 2, meanMs: 30 } as const;
 
 /** Adds an event of the stream to the history that the page knows. */
 export function joinUpdate(known: BalancingUpdate | undefined, next: BalancingUpdate): BalancingUpdate {
@@ -17,6 +15,7 @@ export function joinUpdate(known: BalancingUpdate | undefined, next: BalancingUp
   const periods = known.periods.filter(({ number }) => number !== next.periods[0]?.number);
   return {
     ...next,
+    ranking: next.ranking ?? known.ranking,
     samples: [...samples, ...next.samples].slice(-historyLimits.maxSamples),
     periods: [...periods, ...next.periods].slice(-historyLimits.maxPeriods),
   };
@@ -35,10 +34,11 @@ export function shareOf(
   return countHandled(spans, [instance]) / Math.max(1, countHandled(spans, all));
 }
 
-export const badShareOf = ({ slow, failed, requests }: Period): number => (slow + failed) / requests;
-
 /** True if a hash sent everything to one instance, as it does for a single client. The figures are then luck. */
-export function isOneClient(period: Period, instances: readonly BalancedInstance[]): boolean {
+export function isOneClient(
+  period: Figures & Pick<Period, 'conditions'>,
+  instances: readonly BalancedInstance[],
+): boolean {
   const { strategy = '', faults, balancing } = period.conditions;
   const isAbsent = faults.some(
     ({ verb }) => verb === 'kill' || verb === 'drain' || (verb === 'fail' && balancing?.eject),
@@ -46,6 +46,32 @@ export function isOneClient(period: Period, instances: readonly BalancedInstance
   if (!strategy.endsWith('-hash') || isAbsent || instances.length < 2) return false;
   return instances.some((instance) => shareOf([period], instance, instances) > 0.98);
 }
+
+/** Names a setting of the balancing by the parts in which it differs within `all`. */
+export function nameSetting(
+  conditions: Conditions,
+  all: readonly Conditions[],
+  words: { readonly eject: string; readonly weight: string },
+): string {
+  const listParts = ({ strategy, balancing }: Conditions): unknown[] => [
+    strategy,
+    balancing && `gRPC ${balancing.grpc}`,
+    balancing?.eject && words.eject,
+    balancing?.adaptive && 'adaptive',
+    ...Object.entries(balancing?.weights ?? {}).map(([name, weight]) => `${name} ${words.weight} ${weight}`),
+  ];
+  const [strategy, grpc, ...others] = listParts(conditions).map(
+    (part) => all.some((other) => !listParts(other).includes(part)) && part,
+  );
+  return [grpc ? strategy : conditions.strategy, grpc, ...others].filter(Boolean).join(' + ');
+}
+
+// The rest was released in 0.6.0, so added services may import it. The console ranks by rounds instead of periods.
+
+/** Smaller differences also occur between two periods of the same strategy on a busy machine. */
+const clearDifference = { share: 0.05, standardErrors: 3, meanFactor: 2, meanMs: 30 } as const;
+
+export const badShareOf = ({ slow, failed, requests }: Period): number => (slow + failed) / requests;
 
 /** Returns the periods that can be compared under the load and the faults of `period`. */
 export function findRivals(

@@ -43,13 +43,14 @@ export interface Conditions {
 export interface Figures {
   readonly durationMs: number;
   readonly requests: number;
-  /** Requests with a status of 500 or more, or without a response. They have no latency. */
+  /** Requests with a status of 500 or more, or without a response, unless the client left. They have no latency. */
   readonly failed: number;
   /** Requests that were served, but took longer than `slowLimitMs`. */
   readonly slow: number;
   /** Absent if no request was served. */
   readonly meanMs?: number;
   readonly p90Ms?: number;
+  readonly p99Ms?: number;
   /** The requests and the calls of other services that each instance has handled, by its name. */
   readonly handled: Readonly<Record<string, number>>;
 }
@@ -68,6 +69,43 @@ export interface Period extends Figures {
   readonly conditions: Conditions;
   /** True if the period has too few seconds or requests for a comparison. */
   readonly isShort: boolean;
+  /** The cost of the change that began the period: the requests that the other figures leave out. */
+  readonly transition?: Pick<Figures, 'failed' | 'p99Ms'>;
+}
+
+/** A setting of the balancing, with the figures of its median round. A round lasts about two seconds. */
+export interface RankedSetting {
+  readonly conditions: Conditions;
+  /** Without the rounds in which nginx has repeated pages by itself, because the shop was overloaded. */
+  readonly rounds: number;
+  /** The share of the requests that failed, or took longer than the ranking's `slowLimitMs`. */
+  readonly badShare: number;
+  readonly failedShare: number;
+  /** The share of the traffic that went to instances with a fault. */
+  readonly faultyShare: number;
+  /** The mean number of requests in flight at instances with a fault. */
+  readonly queued: number;
+  readonly meanMs?: number | undefined;
+  readonly p99Ms?: number | undefined;
+  /** `close`: a verdict needs more rounds of this setting. `oneClient`: its figures are luck, so it has no rank. */
+  readonly note?: 'best' | 'close' | 'oneClient' | undefined;
+}
+
+/** The settings that were measured under the latest load and faults, the best first. */
+export interface Ranking {
+  /** `open`: fewer than two settings were measured. `overloaded`: the shop is slow or fails without a fault. */
+  readonly verdict: 'open' | 'winner' | 'tie' | 'noise' | 'overloaded';
+  readonly slowLimitMs: number;
+  readonly settings: readonly RankedSetting[];
+  /** The verdict and its reason. Absent while the verdict is `open`. */
+  readonly sentence?: { readonly en: string; readonly zh: string };
+}
+
+/** The state of "Try all six". `step` counts within the phase. */
+export interface TourProgress {
+  readonly phase: 'warm-up' | 'measure' | 'repeat';
+  readonly step: number;
+  readonly strategy?: ClientStrategy;
 }
 
 export interface BalancedInstance {
@@ -91,4 +129,8 @@ export interface BalancingUpdate {
   readonly isComplete: boolean;
   readonly samples: readonly Sample[];
   readonly periods: readonly Period[];
+  /** Absent if the ranking has not changed since the previous event. */
+  readonly ranking?: Ranking | undefined;
+  /** Absent unless "Try all six" runs. */
+  readonly tour?: TourProgress | undefined;
 }

@@ -42,7 +42,9 @@ export function addLatencies(left: Latencies, right: Latencies, sign: 1 | -1 = 1
 
 export const sumOf = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);
 
-export const countSlow = ({ counts }: Latencies): number => sumOf(counts.slice(limitBucket + 1));
+/** @param limitMs `slowLimitMs`, doubled or halved any number of times, so that a bucket ends exactly there */
+export const countSlow = ({ counts }: Latencies, limitMs = slowLimitMs): number =>
+  sumOf(counts.slice(limitBucket + bucketsPerDoubling * Math.log2(limitMs / slowLimitMs) + 1));
 
 /** Returns the middle of the bucket that has the quantile. The histogram must not be empty. */
 export function quantileMs({ counts }: Latencies, share: number): number {

@@ -52,7 +52,9 @@ export const pulseSchema = z.object({
   inFlight: countSchema,
   /** Ended requests of the public API. */
   requests: countsSchema,
-  /** Sum of the durations of these requests. */
+  /** The timeouts in `requests` whose caller left before the response. Absent while there is none. */
+  abandoned: countSchema.optional(),
+  /** Sum of the durations of the ended requests. */
   requestsMs: z.number(),
   /** The `Latencies` of the requests that were answered with a status below 500. Absent in version 0.5.0 and earlier. */
   latencies: z.object({ counts: z.array(countSchema), sumMs: z.number() }).optional(),

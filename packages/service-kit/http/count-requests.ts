@@ -12,7 +12,10 @@ export function countRequests(fastify: FastifyInstance, traffic: Traffic): void 
       const end = traffic.beginRequest();
       reply.raw.once('close', () => {
         // The caller has left if the response is not finished.
-        if (!reply.raw.writableFinished) return end('timeout');
+        if (!reply.raw.writableFinished) {
+          traffic.abandoned += 1;
+          return end('timeout');
+        }
         const result = classify({ status: reply.statusCode, code: codeOfReply.get(reply) });
         end(reportedAs[result.outcome], isServed(result));
       });

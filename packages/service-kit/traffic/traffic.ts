@@ -27,6 +27,8 @@ const maxCallees = 100;
 export class Traffic {
   /** Requests of the public API. */
   inFlight = 0;
+  /** Requests whose caller left before the response. They also count as timeouts. */
+  abandoned = 0;
   private readonly requests: Tally = [0, 0, 0];
   private requestsMs = 0;
   private readonly latencies = noLatencies();
@@ -113,6 +115,7 @@ export class Traffic {
       cpuMs: Math.round((user + system) / 1_000),
       inFlight: this.inFlight,
       requests: [...this.requests],
+      ...(this.abandoned > 0 && { abandoned: this.abandoned }),
       requestsMs: Math.round(this.requestsMs),
       latencies: { ...this.latencies, counts: [...this.latencies.counts] },
       incomingCalls: { ...workTally.calls },

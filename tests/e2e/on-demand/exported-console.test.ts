@@ -124,7 +124,7 @@ describe('a link to a screen of the exported console', () => {
     const { page } = watched;
     await page.goto(`${url}#/load`);
     await page.getByRole('button', { name: 'Skip to the result' }).click();
-    await page.getByText('Best so far: least-conn').waitFor();
+    await page.getByText('least-conn and random-two win').waitFor();
     expect(await watched.look()).toMatchObject({ hiddenHeight: 0, overlaps: [] });
   });
 

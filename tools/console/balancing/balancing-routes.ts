@@ -12,6 +12,7 @@ import { changeSchema, Controls, type ControlParts } from './controls.js';
 import { toExperimentFile } from './experiment-file.js';
 import { History } from './history.js';
 import { Recorder } from './recorder.js';
+import { Tour } from './tour.js';
 
 interface BalancingParts extends ControlParts {
   readonly hub: LiveHub;
@@ -19,17 +20,24 @@ interface BalancingParts extends ControlParts {
   readonly runs: Runs;
 }
 
+const streams = ['/api/live', '/api/balancing/live'];
+
 /** The routes of the Load screen. */
 export function serveBalancing(app: FastifyInstance, parts: BalancingParts): Controls {
-  const { shop, hub, observer, runs, launcher } = parts;
+  const { shop, hub, observer, runs, launcher, logger } = parts;
   const controls = new Controls(parts);
   const recorder = new Recorder(shop, hub, controls);
   observer.onReading = (reading) => recorder.record(reading);
   app.addHook('onClose', () => controls.restore());
 
-  // The system closes this connection even for a killed browser, and a hidden page needs no timer to keep it open.
+  // The stream of any screen holds the changes. The system closes a stream even for a killed browser, and a hidden page
+  // needs no timer to keep it open.
+  app.addHook('preHandler', async (request) => {
+    if (streams.includes(request.routeOptions.url ?? '') && sessionOf(request).role === 'operator')
+      request.raw.once('close', controls.hold());
+  });
+
   app.get('/api/balancing/live', { config: { access: 'visitor' } }, (request, reply) => {
-    if (sessionOf(request).role === 'operator') request.raw.once('close', controls.hold());
     streamEvents(request, reply, (send) => recorder.subscribe(send));
   });
 
@@ -38,17 +46,25 @@ export function serveBalancing(app: FastifyInstance, parts: BalancingParts): Con
     if (shop.topology === undefined) throw new ConsoleProblem('shop-unavailable');
     if (change.fault && !shop.topology.processes.some(({ name }) => name === change.fault?.name))
       throw new ConsoleProblem('unknown-process');
-    if (change.balancing && !shop.has('control-plane'))
+    if ((change.balancing || change.tour) && !shop.has('control-plane'))
       throw new ConsoleProblem('not-here', 'Only stage 10 has a control plane, which changes the balancing');
     // A change would spoil a lab or an experiment, but a scheduled load test is a load like any other.
     if ((await runs.isShopReserved()) && runs.list()[0]?.kind !== 'load')
       throw new ConsoleProblem('run-in-progress');
+    if (change.tour && recorder.tour?.progress) throw new ConsoleProblem('run-in-progress');
+    const signal = controls.endTour();
     // The first change after a stop begins a new comparison, unless the user's own load has begun it already.
     if (controls.state === 'restored' && !recorder.history.hasTraffic) recorder.history = new History();
     await controls.change(change).catch((error: unknown) => {
       throw error instanceof Failure ? new ConsoleProblem('shop-unavailable', error.message) : error;
     });
     await recorder.readSetting();
+    if (change.tour && !signal.aborted) {
+      recorder.tour = new Tour({ controls, history: recorder.history, rank: () => recorder.rank(), signal });
+      recorder.tour.run().catch((error: unknown) => {
+        if (!signal.aborted) logger.warn({ err: error }, 'the tour of the strategies has ended early');
+      });
+    }
     return reply.status(204).send();
   });
 
@@ -59,7 +75,12 @@ export function serveBalancing(app: FastifyInstance, parts: BalancingParts): Con
 
   app.get('/api/balancing/experiment', { config: { access: 'visitor' } }, (): ExperimentFile => {
     if (shop.topology === undefined) throw new ConsoleProblem('shop-unavailable');
-    const text = toExperimentFile(recorder.history.periods, shop.topology, launcher() !== undefined);
+    const text = toExperimentFile(
+      recorder.history.periods,
+      recorder.rankLatestWinner(),
+      shop.topology,
+      launcher() !== undefined,
+    );
     return { name: 'my-balancing', text };
   });
   return controls;

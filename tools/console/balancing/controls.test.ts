@@ -52,6 +52,19 @@ test('a page that never leaves holds the changes for ten minutes', async () => {
   expect([controls.state, faults]).toEqual(['restored', []]);
 });
 
+test("a warm-up suspends only the screen's own faults, and a restore keeps them from returning", async () => {
+  await controls.change(slow);
+  faults.push({ id: 'foreign', name: 'b', verb: 'slow' });
+  await controls.suspendFaults();
+  expect(faults).toMatchObject([{ id: 'foreign' }]);
+  await controls.resumeFaults();
+  expect(faults).toMatchObject([{ id: 'foreign' }, { name: 'a' }]);
+  const tour = controls.endTour();
+  await controls.suspendFaults();
+  await Promise.all([controls.restore(), controls.resumeFaults()]);
+  expect([tour.aborted, controls.state, faults]).toMatchObject([true, 'restored', [{ id: 'foreign' }]]);
+});
+
 test('a restore keeps the changes of the command line', async () => {
   await controls.change({ ...slow, balancing: { frontDoor: 'ip-hash', grpc: 'ewma' } });
   setting = { ...setting, frontDoor: 'random-two', grpc: 'pinned' };

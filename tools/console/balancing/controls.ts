@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { LauncherClient } from '#client/launcher-client.js';
 import type { ControlState, LiveLoad } from '#contract/console/balancing.js';
-import { disturbanceLimits, type ListedDisturbance } from '#contract/faults/disturbance.js';
+import { disturbanceLimits } from '#contract/faults/disturbance.js';
 import {
   clientStrategies,
   frontDoorStrategies,
@@ -37,6 +37,8 @@ export const changeSchema = z
       })
       .partial(),
     fault: z.strictObject({ name: z.string(), verb: z.enum(['slow', 'fail', 'kill']), isOn: z.boolean() }),
+    /** Starts "Try all six" after the other changes. Any later change ends the tour. */
+    tour: z.literal(true),
   })
   .partial();
 export type Change = z.infer<typeof changeSchema>;
@@ -48,11 +50,11 @@ export interface ControlParts {
   readonly logger: Logger;
 }
 
-type Fault = Pick<ListedDisturbance, 'name' | 'verb'>;
+type Fault = Omit<NonNullable<Change['fault']>, 'isOn'>;
 
 /**
- * Makes all changes of the Load screen, and takes them back: on request, when no operator has the screen open, and ten
- * minutes after the first change.
+ * Makes all changes of the Load screen, and takes them back: on request, when no operator has the console open, and
+ * ten minutes after the first change.
  */
 export class Controls {
   state: ControlState = 'untouched';
@@ -62,6 +64,9 @@ export class Controls {
   private readonly balancing: ChangedBalancing;
   /** The faults that this class has injected, with their ids. The id is unknown if the response was lost. */
   private readonly faults = new Map<Fault, string | undefined>();
+  /** The faults that wait for the end of a tour's warm-up. */
+  private suspended: Fault[] = [];
+  private tour = new AbortController();
   private holders = 0;
   private endsAtMs = 0;
   private timer: NodeJS.Timeout | undefined;
@@ -90,16 +95,45 @@ export class Controls {
       this.isPreparing = load !== undefined;
       if (load !== undefined) await this.setLoad(load).finally(() => (this.isPreparing = false));
       if (balancing !== undefined) await this.balancing.change(balancing);
-      if (fault !== undefined) await (fault.isOn ? this.inject(fault) : this.heal(fault));
+      if (fault === undefined) return;
+      this.suspended = this.suspended.filter(({ name, verb }) => name !== fault.name || verb !== fault.verb);
+      await (fault.isOn ? this.inject(fault) : this.heal(fault));
+    });
+  }
+
+  /** Ends a running tour. @returns the signal for the next tour */
+  endTour(): AbortSignal {
+    this.tour.abort();
+    this.tour = new AbortController();
+    return this.tour.signal;
+  }
+
+  /** Heals the screen's slow and failing instances until `resumeFaults`. A killed instance would take too long. */
+  suspendFaults(): Promise<readonly Fault[]> {
+    return this.inTurn(async () => {
+      for (const [fault, id = ''] of this.faults) {
+        if (fault.verb === 'kill' || !(await this.findIds(fault)).includes(id)) continue;
+        this.suspended.push(fault);
+        await this.heal(fault, id);
+      }
+      return [...this.suspended];
+    });
+  }
+
+  resumeFaults(): Promise<void> {
+    return this.inTurn(async () => {
+      for (const fault of this.suspended.splice(0)) await this.inject(fault);
     });
   }
 
   /** Never rejects: `state` has the result. */
   restore(attempt = 1): Promise<void> {
+    this.endTour();
     return this.inTurn(async () => {
       if (this.state === 'untouched' || this.state === 'restored') return;
       clearTimeout(this.timer);
       this.state = 'restoring';
+      this.suspended = [];
       await this.setLoad(null);
       const healing = [...this.faults].map(([fault, id]) => this.heal(fault, id));
       const results = await Promise.allSettled([this.balancing.restore(), ...healing]);
@@ -117,7 +151,7 @@ export class Controls {
     this.timer = setTimeout(() => void this.restore(), waitMs).unref();
   }
 
-  private inTurn(work: () => Promise<void>): Promise<void> {
+  private inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     const done = this.queue.then(work);
     this.queue = done.catch(() => undefined);
     return done;
@@ -130,7 +164,7 @@ export class Controls {
     sender?.stop();
   }
 
-  private async inject({ name, verb }: NonNullable<Change['fault']>): Promise<void> {
+  private async inject({ name, verb }: Fault): Promise<void> {
     const { shop, launcher } = this.parts;
     // The delays of two clicks would add up.
     const isRepeated = [...this.faults.keys()].some((known) => known.name === name && known.verb === verb);

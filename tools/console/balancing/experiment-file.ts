@@ -1,10 +1,11 @@
 import { Document, visit } from 'yaml';
-import type { Conditions, ObservedFault, Period } from '#contract/console/balancing.js';
+import type { Conditions, ObservedFault, Period, Ranking } from '#contract/console/balancing.js';
+import { slowLimitMs } from '#contract/console/latencies.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
 import { median } from '#load/median.js';
 import { ConsoleProblem } from '../http/console-problem.js';
-import { nameVariant, writeAnswer } from './experiment-texts.js';
+import { nameVariants, writeAnswer } from './experiment-texts.js';
 
 /** The limit of an experiment file. */
 const maxVariants = 12;
@@ -15,25 +16,16 @@ const maxForeignRate = 200;
 /**
  * Writes an experiment with a variant for each of the latest different periods.
  *
+ * @param ranking has the winners, which the experiment expects to win again
  * @param canStayDown false where Docker or Kubernetes starts a killed process again at once
  */
 export function toExperimentFile(
   all: readonly Period[],
+  ranking: Ranking | undefined,
   { stage, processes }: Topology,
   canStayDown: boolean,
 ): string {
-  // A few requests of visitors are no load to repeat.
-  const measured = all.filter(
-    ({ requests, isShort, conditions }) =>
-      (conditions.load ? requests > 0 : !isShort) && conditions.stage === stage,
-  );
-  // Among periods with equal conditions, the latest complete period stays.
-  const shortFirst = measured.toSorted((left, right) => Number(right.isShort) - Number(left.isShort));
-  const byConditions = new Map(shortFirst.map((period) => [JSON.stringify(period.conditions), period]));
-  const periods = measured
-    .filter((period) => [...byConditions.values()].includes(period))
-    .slice(-maxVariants);
-  if (periods.length === 0) throw new ConsoleProblem('not-found', 'No period was measured at this stage');
+  const periods = choosePeriods(all, stage);
   const typicalSeconds = Math.ceil(median(periods.map(({ durationMs }) => durationMs)) / 1_000) + 1;
   const duration = `${Math.min(secondsRange.max, Math.max(secondsRange.min, typicalSeconds))}s`;
   const foreignRates = periods
@@ -56,9 +48,12 @@ export function toExperimentFile(
   const faults = periods.flatMap(({ conditions }) => conditions.faults);
   const faulty = instances.filter(({ name }) => faults.some((fault) => fault.name === name));
   const during = `1s-${duration}`;
+  const slowShare = { figure: 'slow-share', during, limit: `${ranking?.slowLimitMs ?? slowLimitMs}ms` };
+  const names = nameVariants(periods.map(({ conditions }) => conditions));
+  const { answer, expectations } = writeAnswer(ranking, names, slowShare);
   return toYaml({
     question: 'Which strategy copes best?',
-    answer: writeAnswer(periods, instances),
+    answer,
     about: [
       'Each variant repeats a period of the Load screen. Raise "rounds" in the file to see how much the figures vary.',
       ...(foreignRates.length > 0
@@ -68,14 +63,31 @@ export function toExperimentFile(
     ].join(' '),
     shop: { stage, values: { services } },
     load: { duration, 'warm-up': '2s' },
-    variants: new Map(periods.map((period) => [nameVariant(period, periods), toVariant(period.conditions)])),
+    variants: new Map([...names].map(([conditions, name]) => [name, toVariant(conditions)])),
     rounds: 1,
     figures: [
-      ...['mean', 'p90', 'slow-share', 'failure-rate'].map((figure) => ({ figure, during })),
+      slowShare,
+      ...['mean', 'p90', 'p99', 'failure-rate'].map((figure) => ({ figure, during })),
       ...faulty.map(({ name }) => ({ figure: 'share', of: name, during })),
     ],
-    expect: [{ invariants: 'hold' }],
+    expect: [...expectations, { invariants: 'hold' }],
   });
+}
+
+function choosePeriods(all: readonly Period[], stage: number): Period[] {
+  // A few requests of visitors are no load to repeat.
+  const measured = all.filter(
+    ({ requests, isShort, conditions }) =>
+      (conditions.load ? requests > 0 : !isShort) && conditions.stage === stage,
+  );
+  // Among periods with equal conditions, the latest complete period stays.
+  const shortFirst = measured.toSorted((left, right) => Number(right.isShort) - Number(left.isShort));
+  const byConditions = new Map(shortFirst.map((period) => [JSON.stringify(period.conditions), period]));
+  const periods = measured
+    .filter((period) => [...byConditions.values()].includes(period))
+    .slice(-maxVariants);
+  if (periods.length === 0) throw new ConsoleProblem('not-found', 'No period was measured at this stage');
+  return periods;
 }
 
 function toSteps(

@@ -1,58 +1,64 @@
-import { badShareOf, findBest, findRivals } from '#contract/console/balancing-comparison.js';
-import type { Conditions, Period } from '#contract/console/balancing.js';
+import { isDeepStrictEqual } from 'node:util';
+import { nameSetting } from '#contract/console/balancing-comparison.js';
+import type { Conditions, RankedSetting, Ranking } from '#contract/console/balancing.js';
 
-/** The limit of an experiment file. */
-const maxNameLength = 40;
+/** The limit of an experiment file, less the space for a number that tells equal names apart. */
+const maxNameLength = 37;
+const words = { eject: 'ejection', weight: 'weight' };
 
-interface Instance {
-  readonly name: string;
-  readonly service: string;
+/** Names each of the conditions by its setting, and by the faults and the load in which it differs from the last. */
+export function nameVariants(all: readonly Conditions[]): Map<Conditions, string> {
+  const usual = listCircumstances(all.findLast(({ faults }) => faults.length > 0) ?? all.at(-1));
+  const names = new Map<Conditions, string>();
+  for (const conditions of all) {
+    const parts = [
+      ...(nameSetting(conditions, all, words) || 'no nginx').split(' + '),
+      ...listCircumstances(conditions).filter((word) => !usual.includes(word)),
+    ];
+    while (parts.length > 1 && parts.join(', ').length > maxNameLength) parts.pop();
+    const name = parts.join(', ');
+    names.set(conditions, [...names.values()].includes(name) ? `${name} ${names.size + 1}` : name);
+  }
+  return names;
 }
 
-/** Names a period by its number, its strategy, and the conditions that distinguish it within `all`. */
-export function nameVariant({ number, conditions }: Period, all: readonly Period[]): string {
-  const differences = listWords(conditions).filter((word) =>
-    all.some((other) => !listWords(other.conditions).includes(word)),
-  );
-  const words = [`${number} ${conditions.strategy ?? 'no nginx'}`, ...new Set(differences)];
-  while (words.join(', ').length > maxNameLength) words.pop();
-  return words.join(', ');
-}
-
-function listWords({ faults, balancing, load }: Conditions): string[] {
+function listCircumstances(conditions: Conditions | undefined): string[] {
+  const { faults = [], load } = conditions ?? {};
   return [
-    ...faults.map(({ verb }) => verb),
-    balancing?.eject && 'ejection',
-    balancing?.grpc !== 'round-robin' && balancing?.grpc,
-    ...Object.values(balancing?.weights ?? {}).map((weight) => `weight ${weight}`),
-    load?.scenario === 'order' && 'orders',
-    load && `rate ${load.rate}`,
-  ].filter((word) => typeof word === 'string');
+    faults.length === 0 ? 'no fault' : [...new Set(faults.map(({ verb }) => verb ?? 'fault'))].join(' and '),
+    ...(load ? [load.scenario === 'order' ? 'orders' : 'reads', `rate ${load.rate}`] : []),
+  ];
 }
 
 /**
- * Writes an `answer` that compares the screen's latest winner with its worst rival, by the figures of the new run.
- * Returns undefined if the screen has named no winner.
+ * Writes an `answer` that begins with the screen's winners, and the expectations that they beat each loser again. A
+ * report shows that answer only if its own run has met these expectations.
  */
-export function writeAnswer(periods: readonly Period[], instances: readonly Instance[]): string | undefined {
-  const nameOf = (period: Period): string => nameVariant(period, periods);
-  for (const period of periods.toReversed()) {
-    const faulty = instances.find(({ name }) => name === period.conditions.faults[0]?.name);
-    const balanced = instances
-      .filter(({ service }) => service === (faulty?.service ?? 'inventory'))
-      .map(({ name, service }) => ({ name, service, inFlight: 0 }));
-    const rivals = findRivals(period, periods, balanced).sort(
-      (left, right) => badShareOf(left) - badShareOf(right),
-    );
-    const winners = findBest(rivals).map(nameOf);
-    const [best] = winners;
-    const worst = rivals.map(nameOf).findLast((name) => !winners.includes(name));
-    if (best === undefined || worst === undefined) continue;
-    return (
-      `On the screen: ${winners.map((name) => `“${name}”`).join(' and ')}. In this run, “${best}” had ` +
-      `{slow-share in ${best}} slow or failed requests and a mean latency of {mean in ${best}}, against ` +
-      `{slow-share in ${worst}} and {mean in ${worst}} for “${worst}”.`
-    );
-  }
-  return undefined;
+export function writeAnswer(
+  ranking: Ranking | undefined,
+  names: ReadonlyMap<Conditions, string>,
+  slowShare: object,
+): { answer?: string; expectations: object[] } {
+  const namesWith = (note: RankedSetting['note']): string[] =>
+    (ranking?.settings ?? [])
+      .filter((setting) => setting.note === note)
+      .flatMap(
+        ({ conditions }) => [...names].find(([other]) => isDeepStrictEqual(other, conditions))?.[1] ?? [],
+      );
+  const [winners, losers] = [namesWith('best').sort(), namesWith(undefined)];
+  const worst = losers.at(-1);
+  if (winners.length === 0 || worst === undefined) return { expectations: [] };
+  const list = (write: (name: string) => string): string =>
+    new Intl.ListFormat('en').format(winners.map(write));
+  return {
+    answer:
+      `${list((name) => `“${name}”`)} ${winners.length > 1 ? 'win' : 'wins'}, with ` +
+      `${list((name) => `{slow-share in ${name}}`)} slow or failed requests, against {slow-share in ${worst}} for “${worst}”.`,
+    expectations: losers.map((loser) => ({
+      ...slowShare,
+      variant: winners,
+      max: '1x',
+      'relative-to': loser,
+    })),
+  };
 }

@@ -25,6 +25,38 @@ test('a period leaves out the samples next to a change, and the samples before n
   ]);
 });
 
+test('a period is divided into rounds of two seconds', () => {
+  const history = new History();
+  feed(history, 'weighted', [9, 9, 2, 2, 2, 2, 4, 4, 4, 4, 9, 9]);
+  expect(history.rounds.map(({ atMs, tally }) => [atMs, figuresOf(tally).meanMs])).toEqual([
+    [1_000, 2],
+    [3_000, 4],
+  ]);
+});
+
+test('the failures just before and after an observed change are the cost of that change', () => {
+  const history = new History();
+  const add = (strategy, failed, ms) =>
+    history.add({ stage: 10, strategy, faults: [] }, { ...sample(50, ms), failed }, true);
+  feed(history, 'weighted', [2, 2, 2, 2]);
+  add('weighted', 5, 2);
+  add('ip-hash', 7, 600);
+  feed(history, 'ip-hash', [2, 2, 2]);
+  expect(history.periods).toMatchObject([
+    { failed: 0 },
+    { failed: 0, meanMs: 2, transition: { failed: 12 } },
+  ]);
+  expect(Math.abs(history.periods[1].transition.p99Ms / 600 - 1)).toBeLessThan(0.05);
+});
+
+test("a client's abort is no failure, but a timeout of the shop is a failure", () => {
+  const reading = (timeouts, abandoned) => ({
+    pulse: { startedAtMs: 1, requests: [0, 0, timeouts], abandoned, latencies: noLatencies() },
+  });
+  expect(tallyOf({ name: 'a', before: reading(0), now: reading(8, 8) }).failed).toBe(0);
+  expect(tallyOf({ name: 'a', before: reading(8, 8), now: reading(12, 9) }).failed).toBe(3);
+});
+
 test('a long period with few requests is short, and its rate includes the pauses', () => {
   const history = new History();
   for (let second = 0; second < 28; second++)

@@ -1,31 +1,50 @@
 import { isDeepStrictEqual } from 'node:util';
 import { historyLimits, type Conditions, type Period, type Sample } from '#contract/console/balancing.js';
+import { sumOf } from '#contract/console/latencies.js';
 import { addTallies, emptyTally, figuresOf, type Tally } from './tally.js';
 
 /** For this time after a change, requests that began before it still end. */
 const settleMs = 900;
-/** A period with less measured time or fewer requests is short. */
-const minMeasuredMs = 2_900;
-const minRequests = 100;
+/** A round needs this time and these requests. A period without a complete round is short. */
+const minRound = { durationMs: 1_900, requests: 60 } as const;
+/** The rounds of about ten minutes. */
+const maxRounds = 300;
 /** A period ends after this time without a request. */
 const maxIdleMs = 3_000;
 /** Opening the Shop screen sends a few requests. Only a longer series of requests counts as the load of a user's tool. */
 const maxStrayRequests = 8;
+
+/** A part of a period, which the ranking treats as one measurement. */
+export interface Round {
+  /** The start of the round, on the clock of the samples. */
+  readonly atMs: number;
+  readonly conditions: Conditions;
+  readonly tally: Tally;
+  /** The mean number of requests in flight at instances with a fault. */
+  readonly queued: number;
+}
+
+type Reading = Omit<Round, 'conditions'>;
 
 interface OpenPeriod {
   readonly start: Pick<Period, 'number' | 'atMs' | 'conditions'>;
   settledAtMs: number;
   counted: Tally;
   /** The latest sample. It counts only after the next sample, because a change is observed up to a sample late. */
-  held: Tally;
+  held?: Reading | undefined;
+  /** The counted samples that belong to no round yet. */
+  pending: Reading[];
+  /** The samples around the change that began the period. */
+  transition: Tally;
 }
 
 /** Divides the traffic into periods with equal conditions. */
 export class History {
   samples: readonly Sample[] = [];
   periods: readonly Period[] = [];
+  rounds: readonly Round[] = [];
+  clockMs = 0;
   private open: OpenPeriod | undefined;
-  private clockMs = 0;
   private idleMs = 0;
   private requestsSinceIdle = 0;
 
@@ -33,8 +52,11 @@ export class History {
     return this.open !== undefined;
   }
 
-  /** @param isInForce false while nginx still uses another strategy than `conditions` names */
-  add(conditions: Conditions, latest: Tally, isInForce: boolean): void {
+  /**
+   * @param isInForce false while nginx still uses another strategy than `conditions` names
+   * @param queued the requests in flight at instances with a fault
+   */
+  add(conditions: Conditions, latest: Tally, isInForce: boolean, queued = 0): void {
     const tally = { ...latest, durationMs: latest.durationMs + (this.hasTraffic ? this.idleMs : 0) };
     const sample = figuresOf(tally);
     if (sample.requests === 0) {
@@ -46,17 +68,20 @@ export class History {
     this.idleMs = 0;
     this.requestsSinceIdle += sample.requests;
     if (conditions.load === undefined && this.requestsSinceIdle <= maxStrayRequests) return;
-    if (!isDeepStrictEqual(conditions, this.open?.start.conditions)) this.endPeriod();
-    const open = (this.open ??= this.beginPeriod(conditions));
+    if (this.open === undefined || !isDeepStrictEqual(conditions, this.open.start.conditions))
+      this.open = this.beginPeriod(conditions);
+    const { open } = this;
     if (!isInForce) open.settledAtMs = this.clockMs + tally.durationMs + settleMs;
-    open.counted = addTallies(open.counted, open.held);
-    open.held = this.clockMs >= open.settledAtMs ? tally : emptyTally;
+    if (open.held !== undefined) this.count(open, open.held);
+    open.held = this.clockMs >= open.settledAtMs ? { atMs: this.clockMs, tally, queued } : undefined;
+    if (open.held === undefined) open.transition = addTallies(open.transition, tally);
     this.clockMs += tally.durationMs;
     this.samples = [...this.samples, { ...sample, atMs: this.clockMs }].slice(-historyLimits.maxSamples);
-    const figures = figuresOf(open.counted);
-    const isShort = figures.durationMs < minMeasuredMs || figures.requests < minRequests;
+    const { failed, p99Ms } = figuresOf(open.transition);
+    const transition = { failed, ...(p99Ms !== undefined && { p99Ms }) };
+    const period = { ...open.start, ...figuresOf(open.counted), isShort: !isRound(open.counted), transition };
     const earlier = this.periods.filter(({ number }) => number < open.start.number);
-    this.periods = [...earlier, { ...open.start, ...figures, isShort }].slice(-historyLimits.maxPeriods);
+    this.periods = [...earlier, period].slice(-historyLimits.maxPeriods);
   }
 
   endPeriod(): void {
@@ -64,10 +89,27 @@ export class History {
     this.idleMs = 0;
   }
 
+  private count(open: OpenPeriod, reading: Reading): void {
+    open.counted = addTallies(open.counted, reading.tally);
+    const readings = [...open.pending, reading];
+    const tally = readings.map((one) => one.tally).reduce(addTallies);
+    open.pending = isRound(tally) ? [] : readings;
+    if (open.pending.length > 0) return;
+    const queued = sumOf(readings.map((one) => one.queued)) / readings.length;
+    const round = { atMs: (readings[0] ?? reading).atMs, conditions: open.start.conditions, tally, queued };
+    this.rounds = [...this.rounds, round].slice(-maxRounds);
+  }
+
   /** The new period replaces a predecessor that was too brief for a mark of its own. */
   private beginPeriod(conditions: Conditions): OpenPeriod {
     const number = (this.periods.findLast(({ atMs }) => this.clockMs - atMs > settleMs)?.number ?? 0) + 1;
     const start = { number, atMs: this.clockMs, conditions };
-    return { start, settledAtMs: this.clockMs + settleMs, counted: emptyTally, held: emptyTally };
+    const { open } = this;
+    // The change has already hit the predecessor's latest sample. A replaced predecessor also passes its cost on.
+    const transition = (open?.start.number === number ? open.transition : open?.held?.tally) ?? emptyTally;
+    return { start, settledAtMs: this.clockMs + settleMs, counted: emptyTally, pending: [], transition };
   }
 }
+
+const isRound = (tally: Tally): boolean =>
+  tally.durationMs >= minRound.durationMs && figuresOf(tally).requests >= minRound.requests;

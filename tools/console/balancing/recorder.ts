@@ -1,5 +1,12 @@
+import { isDeepStrictEqual } from 'node:util';
 import { strategyOf, type Balancing } from '#client/balancing-client.js';
-import type { BalancedInstance, BalancingUpdate, ObservedFault } from '#contract/console/balancing.js';
+import type {
+  BalancedInstance,
+  BalancingUpdate,
+  ObservedFault,
+  Ranking,
+} from '#contract/console/balancing.js';
+import { slowLimitMs, sumOf } from '#contract/console/latencies.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { LiveHub } from '../live/live-hub.js';
@@ -9,16 +16,22 @@ import type { ShopReading } from '../live/shop-observer.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import type { Controls } from './controls.js';
 import { History } from './history.js';
+import { withSentence } from './ranking-texts.js';
+import { rank } from './ranking.js';
 import { addTallies, emptyTally, tallyOf } from './tally.js';
+import type { Tour } from './tour.js';
 
 /** The instances report the console's last requests within this time. They must not look like the user's own load. */
 const drainMs = 1_800;
 
 type Viewer = (update: BalancingUpdate) => void;
 
-/** Turns the observer's readings into the picture of the Load screen, while a page shows that screen. */
+/** Turns the observer's readings into the picture of the Load screen, while a page shows it or a test runs. */
 export class Recorder {
   history = new History();
+  tour: Tour | undefined;
+  private instances: readonly BalancedInstance[] = [];
+  private sentRanking: Ranking | undefined;
   /** The history that each page has received. */
   private readonly viewers = new Map<Viewer, History | undefined>();
   private readonly setting: RepeatedRead<Balancing>;
@@ -46,7 +59,7 @@ export class Recorder {
     return () => {
       unsubscribe();
       this.viewers.delete(viewer);
-      if (this.viewers.size === 0) this.readAtMs = undefined;
+      if (this.viewers.size === 0 && this.controls.state !== 'changed') this.pause();
     };
   }
 
@@ -54,9 +67,25 @@ export class Recorder {
     if (this.shop.has('control-plane')) await this.setting.refresh();
   }
 
+  /** Ranks the settings under the load and the faults of the latest period. */
+  rank(): Ranking {
+    const { rounds, periods } = this.history;
+    const current = periods.at(-1)?.conditions;
+    if (current === undefined) return { verdict: 'open', slowLimitMs, settings: [] };
+    return withSentence(rank(rounds, current, this.instances));
+  }
+
+  /** Returns the ranking of the latest load and faults under which a setting has won. */
+  rankLatestWinner(): Ranking | undefined {
+    const { rounds, periods } = this.history;
+    return periods
+      .map(({ conditions }) => rank(rounds, conditions, this.instances))
+      .findLast(({ verdict }) => verdict === 'winner');
+  }
+
   record(reading: ShopReading): void {
-    if (this.viewers.size === 0) return;
     const { controls, history } = this;
+    if (this.viewers.size === 0 && controls.state !== 'changed') return this.pause();
     const { stage } = reading;
     const known = this.known.stage === stage ? this.known : {};
     const setting = this.shop.has('control-plane') ? this.setting.latest() : undefined;
@@ -68,14 +97,31 @@ export class Recorder {
     const processes = reading.processes.filter(({ service }) => servesRequests(service));
     // The console's own customers also see the time before an instance, and the errors of nginx.
     const tally = { ...processes.map(tallyOf).reduce(addTallies, emptyTally), ...controls.sender?.take() };
+    this.instances = processes.map((process) => describeInstance(process, reading));
+    const faulty = this.instances.filter(({ name }) =>
+      conditions.faults.some((fault) => fault.name === name),
+    );
+    const queued = sumOf(faulty.map(({ inFlight }) => inFlight));
     const nowMs = Math.round(performance.now());
     if (controls.sender !== undefined || controls.isPreparing) this.sentAtMs = nowMs;
     if (controls.sender === undefined && nowMs - this.sentAtMs < drainMs) history.endPeriod();
     else if (this.readAtMs !== undefined)
-      history.add(conditions, { ...tally, durationMs: nowMs - this.readAtMs }, strategy === inForce);
+      history.add(conditions, { ...tally, durationMs: nowMs - this.readAtMs }, strategy === inForce, queued);
     this.readAtMs = nowMs;
-    const instances = processes.map((process) => describeInstance(process, reading));
+    this.send(conditions);
+  }
+
+  private pause(): void {
+    this.readAtMs = undefined;
+    this.history.endPeriod();
+  }
+
+  private send(conditions: BalancingUpdate['conditions']): void {
+    const { controls, history, instances } = this;
     const state = { conditions, instances, control: controls.state, hasTraffic: history.hasTraffic };
+    const ranking = this.rank();
+    const isRankingNew = !isDeepStrictEqual(ranking, this.sentRanking);
+    this.sentRanking = ranking;
     for (const [viewer, received] of this.viewers) {
       const isComplete = received !== history;
       const from = isComplete ? 0 : -1;
@@ -84,6 +130,8 @@ export class Recorder {
         isComplete,
         samples: history.samples.slice(from),
         periods: history.periods.slice(from),
+        ranking: isComplete || isRankingNew ? ranking : undefined,
+        tour: this.tour?.progress,
       });
       this.viewers.set(viewer, history);
     }

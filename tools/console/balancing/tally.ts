@@ -12,6 +12,8 @@ import type { Observation } from '../live/observed-process.js';
 /** The counts behind `Figures`. Unlike percentiles, they can be added. */
 export interface Tally extends Pick<Figures, 'durationMs' | 'failed' | 'handled'> {
   readonly latencies: Latencies;
+  /** The pages that nginx has repeated by itself during an overload. No strategy has chosen an instance for them. */
+  readonly repeated?: number;
 }
 
 export const emptyTally: Tally = { durationMs: 0, failed: 0, handled: {}, latencies: noLatencies() };
@@ -23,6 +25,7 @@ export function addTallies(left: Tally, right: Tally): Tally {
     durationMs: left.durationMs + right.durationMs,
     failed: left.failed + right.failed,
     latencies: addLatencies(left.latencies, right.latencies),
+    repeated: (left.repeated ?? 0) + (right.repeated ?? 0),
     handled,
   };
 }
@@ -36,16 +39,22 @@ export function tallyOf({ name, before, now }: Observation): Tally {
   const requests = sumOf(now.pulse.requests) - sumOf(earlier?.requests ?? []);
   const calls = (now.pulse.incomingCalls?.ended ?? 0) - (earlier?.incomingCalls?.ended ?? 0);
   const handled = requests + calls > 0 ? { [name]: requests + calls } : {};
-  return { durationMs: 0, failed: requests - sumOf(latencies.counts), latencies, handled };
+  // A load tool closes its connections when it ends. The shop has not failed the requests that were in flight.
+  const abandoned = (now.pulse.abandoned ?? 0) - (earlier?.abandoned ?? 0);
+  return { durationMs: 0, failed: requests - abandoned - sumOf(latencies.counts), latencies, handled };
 }
 
-export function figuresOf({ latencies, ...counts }: Tally): Figures {
+export function figuresOf({ latencies, repeated: _repeated, ...counts }: Tally): Figures {
   const served = sumOf(latencies.counts);
   const round = (ms: number): number => Number(ms.toPrecision(3));
   return {
     ...counts,
     requests: served + counts.failed,
     slow: countSlow(latencies),
-    ...(served > 0 && { meanMs: round(latencies.sumMs / served), p90Ms: round(quantileMs(latencies, 0.9)) }),
+    ...(served > 0 && {
+      meanMs: round(latencies.sumMs / served),
+      p90Ms: round(quantileMs(latencies, 0.9)),
+      p99Ms: round(quantileMs(latencies, 0.99)),
+    }),
   };
 }

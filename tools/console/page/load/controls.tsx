@@ -3,17 +3,7 @@ import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import type { LiveLoad } from '#contract/console/balancing.js';
 import { clientStrategies, frontDoorStrategies } from '#protocols/balancing/strategy.js';
-import {
-  change,
-  isLocked,
-  pendingCalls,
-  problem,
-  save,
-  stop,
-  tour,
-  tryStrategies,
-  type ViewProps,
-} from './store.js';
+import { change, isLocked, pendingCalls, pendingLoad, problem, save, stop, type ViewProps } from './store.js';
 import { texts } from './texts.js';
 import { isExported } from '../shell/exported.js';
 
@@ -61,11 +51,11 @@ export function Choice<Value extends string | number>(props: ChoiceProps<Value>)
 export function LoadControls({ view: { conditions, control, periods, hasTraffic } }: ViewProps): JSX.Element {
   const t = texts();
   const isSending = conditions.load !== undefined;
-  const isForeign = hasTraffic && !isSending;
-  const load = conditions.load ?? plannedLoad.value;
+  const isForeign = hasTraffic && !isSending && !pendingLoad.value;
+  const load = pendingLoad.value ?? conditions.load ?? plannedLoad.value;
   const choose = (next: LiveLoad): void => {
     plannedLoad.value = next;
-    if (isSending || hasTraffic) change({ load: next });
+    if (isSending || hasTraffic || pendingLoad.value) change({ load: next });
   };
   const scenarios = ['hot-sku', 'order', ...(isSending ? (['foreign'] as const) : [])] as const;
   const isChanged = control !== 'untouched' && control !== 'restored';
@@ -114,13 +104,11 @@ export function LoadControls({ view: { conditions, control, periods, hasTraffic 
   );
 }
 
-export function StrategyControls({ view: { conditions, hasTraffic } }: ViewProps): JSX.Element {
+export function StrategyControls({ view: { conditions, hasTraffic, tour } }: ViewProps): JSX.Element {
   const t = texts();
   const { strategy, balancing } = conditions;
-  const tryAll = (): void => {
-    if (!hasTraffic) change({ load: conditions.load ?? plannedLoad.value });
-    tryStrategies();
-  };
+  const tryAll = (): void =>
+    change({ tour: true, ...(!hasTraffic && { load: conditions.load ?? plannedLoad.value }) });
   return (
     <fieldset disabled={isLocked.value || balancing === undefined} inert={isExported}>
       <b>nginx</b>
@@ -131,14 +119,19 @@ export function StrategyControls({ view: { conditions, hasTraffic } }: ViewProps
             type="button"
             aria-pressed={name === strategy}
             title={t.strategies[name]}
-            onClick={() => tryStrategies([name])}
+            onClick={() => change({ balancing: { frontDoor: name } })}
           >
             {name}
           </button>
         ))}
       </div>
       {!isExported && (
-        <button type="button" class="try-all" disabled={tour.value.length > 1} onClick={tryAll}>
+        <button
+          type="button"
+          class="try-all"
+          disabled={tour !== undefined || pendingCalls.value > 0}
+          onClick={tryAll}
+        >
           {t.tryAll}
         </button>
       )}

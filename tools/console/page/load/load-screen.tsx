@@ -1,31 +1,28 @@
 import type { ComponentChildren, JSX } from 'preact';
-import type { BalancingUpdate, Period } from '#contract/console/balancing.js';
+import { useState } from 'preact/hooks';
+import type { BalancingUpdate, TourProgress } from '#contract/console/balancing.js';
 import { Command } from '../parts/command.js';
 import { RecordedLoad } from '../shell/exported-parts.js';
+import { language } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
-import { badShareOf, countHandled, findBest, findRivals } from '#contract/console/balancing-comparison.js';
+import { countHandled } from '#contract/console/balancing-comparison.js';
 import { LoadControls, StrategyControls } from './controls.js';
 import { PeriodsTable } from './periods-table.js';
 import { Picture } from './picture.js';
-import {
-  isLocked,
-  liveView,
-  pendingCalls,
-  problem,
-  savedFile,
-  shownInstances,
-  tour,
-  useUpdates,
-} from './store.js';
-import { describeChange, percent, texts } from './texts.js';
+import { RankingChart } from './ranking-chart.js';
+import { isLocked, liveView, pendingCalls, problem, savedFile, shownInstances, useUpdates } from './store.js';
+import { texts } from './texts.js';
 import { isExported } from '../shell/exported.js';
 
 export function Screen(): JSX.Element {
   const t = texts();
   useUpdates();
   const view = liveView.value;
+  const [showsChanges, setShowsChanges] = useState(false);
+  const ranking =
+    (view?.ranking?.settings.length ?? 0) > (view?.tour?.step ? 0 : 1) ? view?.ranking : undefined;
   return (
     <div class="live-load">
       <header>
@@ -37,9 +34,24 @@ export function Screen(): JSX.Element {
       ) : (
         <>
           <StrategyControls view={view} />
-          <p class="advice">{advise(view)}</p>
           <Picture view={view} />
-          <PeriodsTable view={view} />
+          <div class="advice" data-verdict={view.tour ? undefined : view.ranking?.verdict}>
+            <p>{advise(view)}</p>
+            {ranking && (
+              <button
+                type="button"
+                aria-pressed={showsChanges}
+                onClick={() => setShowsChanges(!showsChanges)}
+              >
+                {t.allChanges}
+              </button>
+            )}
+          </div>
+          {ranking && !showsChanges ? (
+            <RankingChart ranking={ranking} tour={view.tour} />
+          ) : (
+            <PeriodsTable view={view} />
+          )}
           {!isExported && (
             <footer class="muted">
               <span>{listLimits(view).join(' ') || t.leaving}</span>
@@ -55,7 +67,7 @@ export function Screen(): JSX.Element {
 /** Returns the next step for the operator, or the result of the comparison. */
 function advise(view: BalancingUpdate): ComponentChildren {
   const t = texts();
-  const { control, conditions, hasTraffic } = view;
+  const { control, conditions, hasTraffic, ranking, tour } = view;
   const { strategy, balancing, faults, load } = conditions;
   if (problem.value)
     return (
@@ -70,15 +82,15 @@ function advise(view: BalancingUpdate): ComponentChildren {
       </>
     );
   if (control === 'restoring' || control === 'restore-failed') return t[control];
-  const result = describeResult(view);
-  const explanation = balancing && `${strategy}: ${t.strategies[balancing.frontDoor]}`;
-  if (isExported) return view.periods.at(-1)?.isShort === false ? (result ?? explanation) : explanation;
+  if (tour) return describeTour(tour);
+  const result = ranking?.sentence?.[language.value];
+  if (isExported) return result ?? t.waiting;
   if (isLocked.value) return result ?? t.visitor;
-  if (pendingCalls.value > 0 && tour.value.length === 0) return t.waiting;
+  if (pendingCalls.value > 0) return t.waiting;
   const restored = control === 'restored' ? `${t.restored} ` : '';
   // In a container, the console knows only the shop's internal address.
   const url = shop.value?.where === 'local' ? shop.value.url : '$SHOP_URL';
-  if (!hasTraffic && !load)
+  if (!hasTraffic && !load && ranking?.verdict !== 'winner')
     return (
       <>
         {restored}
@@ -92,12 +104,23 @@ function advise(view: BalancingUpdate): ComponentChildren {
         {t.single} <code>/api/products/MUG-BLU-1</code>
       </>
     );
-  if (tour.value.length > 0) return explanation;
-  const latest = view.periods.at(-1);
-  if (faults.length === 0 && latest?.isShort === false && badShareOf(latest) > 0.25) return t.overloaded;
   if (hasTwoLoads(view)) return t.twoLoads;
+  if (ranking?.verdict === 'overloaded' || ranking?.verdict === 'winner') return restored + result;
+  if (!load && faults.some(({ verb }) => verb === 'kill')) return t.unseenLosses;
   if (faults.some(({ verb }) => verb === 'fail') && !balancing.eject) return t.tryEjection;
-  return restored + (result ?? (faults.length === 0 ? t.makeSlow : t.compare));
+  return restored + (faults.length === 0 ? `${result ?? ''} ${t.makeSlow}` : (result ?? t.compare));
+}
+
+function describeTour({ phase, step, strategy }: TourProgress): JSX.Element {
+  const t = texts();
+  const explanations: Record<string, string> = t.strategies;
+  return (
+    <>
+      <progress max={7} value={phase === 'repeat' ? 6.5 : step} aria-label={t.tryAll} />{' '}
+      {phase === 'measure' ? t.step(step) : t[phase]} {strategy}
+      {phase === 'measure' && <span class="muted"> {explanations[strategy ?? '']}</span>}
+    </>
+  );
 }
 
 /** True if the instances steadily handle more than the console's reads. */
@@ -106,19 +129,6 @@ function hasTwoLoads({ conditions, samples, instances }: BalancingUpdate): boole
     .slice(-4)
     .filter((sample) => countHandled([sample], instances) > 1.2 * sample.requests + 10);
   return conditions.load?.scenario === 'hot-sku' && surplus.length === 4;
-}
-
-function describeResult({ periods }: BalancingUpdate): string | undefined {
-  const latest = periods.at(-1);
-  const rivals = latest ? findRivals(latest, periods, shownInstances.value) : [];
-  const best = findBest(rivals);
-  if (best.length === 0) return undefined;
-  const worstOf = (some: Period[]): string => percent(Math.max(...some.map(badShareOf)));
-  const beaten = rivals.find((period) => !best.includes(period));
-  const names = best.map(
-    ({ number, conditions }) => `${describeChange(beaten?.conditions, conditions)} (#${number})`,
-  );
-  return texts().best(names.slice(-3).join(', '), worstOf(best), worstOf(rivals));
 }
 
 /** Lists the reasons why a control is missing or has no effect, and the limits of the figures. */

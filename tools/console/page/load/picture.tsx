@@ -8,7 +8,7 @@ import { change, isLocked, shownInstances, type ViewProps } from './store.js';
 import { describeChange, latency, percent, texts } from './texts.js';
 import { isExported } from '../shell/exported.js';
 
-const windowMs = 42_000;
+const windowMs = 48_000;
 const tickMs = 10_000;
 const maxDots = 24;
 const weights = [10, 25, 50, fullWeight, 200, 400];
@@ -25,10 +25,24 @@ interface PlotProps {
 }
 
 const latencySeries: PlotProps['series'] = {
-  p90: ({ p90Ms }) => heightOf(p90Ms),
+  p99: ({ p99Ms }) => heightOf(p99Ms),
   mean: ({ meanMs }) => heightOf(meanMs),
-  failed: ({ failed, requests }) => failed / requests,
 };
+/** A single failure must stay visible in its thin strip. */
+const failureSeries: PlotProps['series'] = {
+  failed: ({ failed, requests }) => (failed > 0 ? 0.3 + (0.7 * failed) / requests : -1),
+};
+
+/** A dot for each request that waits at an instance. */
+export function Queue({ length }: { readonly length: number }): JSX.Element {
+  return (
+    <span class="queue-dots" role="img" aria-label={`${length} ${texts().inFlight}`}>
+      {Array.from({ length: Math.min(maxDots, length) }, (_, dot) => (
+        <i key={dot} />
+      ))}
+    </span>
+  );
+}
 
 /** The mean is a line, and each other series is an area. */
 function Plot({ samples, label, series }: PlotProps): JSX.Element {
@@ -56,7 +70,7 @@ export function Picture({ view }: ViewProps): JSX.Element {
   const title = measured === undefined || measured.conditions.load ? t.customers : t.servers;
   const ticks = [1, 2, 3, 4].map((tick) => (Math.floor(startMs / tickMs) + tick) * tickMs);
   return (
-    <section class="live-picture">
+    <section class="live-picture" data-crowded={shownInstances.value.length > 2 || undefined}>
       <label class="muted" inert={isExported}>
         {t.service}{' '}
         <Choice
@@ -73,24 +87,14 @@ export function Picture({ view }: ViewProps): JSX.Element {
           const text = describeChange(periods[index - 1]?.conditions, conditions);
           return (
             <li key={number} title={text} style={{ left: `${place(atMs)}%`, width: `${width}%` }}>
-              <b>{number}</b> {text}
+              <span>{text}</span>
             </li>
           );
         })}
       </ol>
       <div class="track-head">
         <b>{title}</b>
-        <p class="readings">
-          <span class="mean">
-            <b>{latency(latest?.meanMs)}</b> {t.mean}
-          </span>
-          <span class="p90">
-            <b>{latency(latest?.p90Ms)}</b> p90
-          </span>
-          <span class="failed">
-            <b>{latest ? percent(latest.failed / latest.requests) : '–'}</b> {t.failed}
-          </span>
-        </p>
+        <Readings latest={latest} />
       </div>
       <div class="live-track latency">
         {['1 ms', '10 ms', '100 ms', '1 s'].map((text, decade) => (
@@ -99,6 +103,10 @@ export function Picture({ view }: ViewProps): JSX.Element {
           </span>
         ))}
         <Plot samples={samples} label={title} series={latencySeries} />
+      </div>
+      <div class="live-track failures">
+        <span>{t.failed}</span>
+        <Plot samples={samples} label={t.failed} series={failureSeries} />
       </div>
       {shownInstances.value.map((instance) => (
         <Instance key={instance.name} view={view} instance={instance} />
@@ -114,6 +122,23 @@ export function Picture({ view }: ViewProps): JSX.Element {
   );
 }
 
+function Readings({ latest }: { readonly latest: Sample | undefined }): JSX.Element {
+  const t = texts();
+  return (
+    <p class="readings">
+      <span class="mean">
+        <b>{latency(latest?.meanMs)}</b> {t.mean}
+      </span>
+      <span class="p99">
+        <b>{latency(latest?.p99Ms)}</b> p99
+      </span>
+      <span class="failed">
+        <b>{latest ? percent(latest.failed / latest.requests) : '–'}</b> {t.failed}
+      </span>
+    </p>
+  );
+}
+
 function Instance({ view, instance }: ViewProps & { readonly instance: BalancedInstance }): JSX.Element {
   const t = texts();
   const { samples, conditions, hasTraffic } = view;
@@ -126,11 +151,7 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
       <div class={`track-head ${faults.length > 0 ? 'faulty' : 'healthy'}`} data-instance={name}>
         <p>
           <b>{name}</b>
-          <span class="queue-dots">
-            {Array.from({ length: Math.min(maxDots, inFlight) }, (_, dot) => (
-              <i key={dot} />
-            ))}
-          </span>
+          <Queue length={inFlight} />
           {state === undefined ? (
             <span>
               <b>{inFlight}</b> {t.inFlight}
@@ -151,7 +172,7 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
                 disabled={state === 'down' && !isOn}
                 onClick={toggle}
               >
-                {t.verbs[verb]}
+                {verb === 'kill' && isOn ? t.revive : t.verbs[verb]}
               </button>
             );
           })}
@@ -169,7 +190,7 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
       </div>
       <div class="live-track">
         <span>
-          <b>{hasTraffic ? percent(share(...samples.slice(-2))) : '–'}</b> {t.share}
+          <b>{hasTraffic ? percent(share(...samples.slice(-2))) : '–'}</b> <small>{t.share}</small>
         </span>
         <Plot samples={samples} label={`${name}: ${t.share}`} series={series} />
       </div>

@@ -2,11 +2,10 @@ import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { BalancingUpdate } from '#contract/console/balancing.js';
 import type { ExperimentFile } from '#contract/console/experiment-runs.js';
-import { frontDoorStrategies, type FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { Change } from '../../balancing/controls.js';
 import { parameter } from '../shell/address.js';
 import { call, type ApiError } from '../shell/api.js';
-import { readStream, retryMs } from '../shell/live.js';
+import { hasLoadTest, readStream, retryMs } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
 import { countHandled, joinUpdate } from '#contract/console/balancing-comparison.js';
 import { isExported } from '../shell/exported.js';
@@ -19,8 +18,10 @@ export const liveView = signal<BalancingUpdate | undefined>(undefined);
 export const problem = signal<ApiError | undefined>(undefined);
 export const savedFile = signal<string | undefined>(undefined);
 export const pendingCalls = signal(0);
-/** The strategies that "Try all six" has left. The first is being measured. */
-export const tour = signal<readonly FrontDoorStrategy[]>([]);
+/** The load that was chosen, until the console reports it. */
+export const pendingLoad = signal<Change['load']>(undefined);
+/** The latest visit to the screen. Only its stream stays open. */
+let latestVisit: { hasLeft: boolean } | undefined;
 /** A recording shows the controls as its operator saw them, but they are inert. */
 export const isLocked = computed(() => !isExported && !isOperator.value);
 
@@ -37,11 +38,11 @@ export const shownInstances = computed(() => {
 async function send<Result>(method: string, path: string, body?: Change): Promise<Result | undefined> {
   problem.value = savedFile.value = undefined;
   pendingCalls.value += 1;
+  if (body?.load) pendingLoad.value = body.load;
   try {
     return await call<Result>(method, `/api/balancing${path}`, body);
   } catch (error) {
     problem.value = error as ApiError;
-    tour.value = [];
     return undefined;
   } finally {
     pendingCalls.value -= 1;
@@ -50,10 +51,7 @@ async function send<Result>(method: string, path: string, body?: Change): Promis
 
 export const change = (body: Change): void => void send('POST', '', body);
 
-export function stop(): void {
-  tour.value = [];
-  void send('DELETE', '');
-}
+export const stop = (): void => void send('DELETE', '');
 
 export async function save(): Promise<void> {
   const file = await send<ExperimentFile>('GET', '/experiment');
@@ -64,43 +62,41 @@ export async function save(): Promise<void> {
   link.click();
 }
 
-export function tryStrategies(strategies: readonly FrontDoorStrategy[] = frontDoorStrategies): void {
-  tour.value = strategies;
-  if (strategies[0] !== undefined) change({ balancing: { frontDoor: strategies[0] } });
-}
-
-export function accept(update: BalancingUpdate): void {
-  // Another page, or the time limit, may have stopped the comparison.
-  if (liveView.value?.control === 'changed' && update.control !== 'changed') tour.value = [];
+function accept(update: BalancingUpdate): void {
   liveView.value = joinUpdate(liveView.value, update);
-  const latest = update.periods.at(-1);
-  const [current, ...rest] = tour.value;
-  const isMeasured = update.hasTraffic && latest?.isShort === false && latest.conditions.strategy === current;
-  if (current !== undefined && isMeasured && pendingCalls.value === 0) tryStrategies(rest);
+  hasLoadTest.value = update.control === 'changed' && update.hasTraffic;
+  if (pendingCalls.value === 0) pendingLoad.value = undefined;
 }
 
-/** Follows the screen's stream, also in a hidden page. The console restores the shop when the stream has closed. */
+/**
+ * Follows the screen's stream, also in a hidden page. During a test, the stream stays open behind the other screens,
+ * because a hidden page closes its other stream, and the console restores the shop when no operator has a stream.
+ */
 export function useUpdates(): void {
   useEffect(() => {
     if (isExported) return undefined;
     let stream: AbortController;
-    let hasLeft = false;
-    const follow = async (): Promise<void> => {
-      if (hasLeft) return;
-      stream = new AbortController();
-      await readStream('/api/balancing/live', stream, accept).catch(() => undefined);
-      setTimeout(() => void follow(), retryMs);
-    };
+    const visit = { hasLeft: false };
+    latestVisit = visit;
+    const isNeeded = (): boolean =>
+      visit === latestVisit && (!visit.hasLeft || liveView.value?.control === 'changed');
     // A browser may keep the connections of a page that waits in its back-forward cache.
     const close = (): void => stream.abort();
+    const follow = async (): Promise<void> => {
+      if (!isNeeded()) {
+        if (visit === latestVisit) liveView.value = undefined;
+        return removeEventListener('pagehide', close);
+      }
+      stream = new AbortController();
+      const onEvent = (update: BalancingUpdate): void => (isNeeded() ? accept(update) : close());
+      await readStream('/api/balancing/live', stream, onEvent).catch(() => undefined);
+      setTimeout(() => void follow(), retryMs);
+    };
     addEventListener('pagehide', close);
     void follow();
     return () => {
-      hasLeft = true;
-      close();
-      removeEventListener('pagehide', close);
-      tour.value = [];
-      liveView.value = problem.value = undefined;
+      visit.hasLeft = true;
+      problem.value = undefined;
     };
   }, [isOperator.value]);
 }

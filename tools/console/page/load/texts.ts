@@ -1,3 +1,4 @@
+import { nameSetting } from '#contract/console/balancing-comparison.js';
 import type { Conditions } from '#contract/console/balancing.js';
 import { duration, translations } from '../shell/language.js';
 
@@ -16,6 +17,7 @@ export const texts = translations(
     weight: 'weight',
     service: 'Service',
     verbs: { slow: 'Slow', fail: 'Fail', kill: 'Kill' },
+    revive: 'Revive',
     states: { down: 'down', silent: 'silent', ejected: 'ejected' },
     faults: { slow: 'slow', fail: 'failing', kill: 'down' },
     inFlight: 'in flight',
@@ -26,13 +28,22 @@ export const texts = translations(
     failed: 'failed',
     strategy: 'Strategy',
     conditions: 'Conditions',
-    time: 'measured',
     perSecond: 'req/s',
     healthy: 'no fault',
     ended: 'ended:',
-    periods: 'Each change begins a new row here.',
+    allChanges: 'All changes',
+    transition: 'Cost of the change',
+    bad: (limitMs: number) => `Failed, or slower than ${limitMs} ms`,
+    queueAt: (name: string) => `Queue at ${name}`,
+    itsShare: 'its traffic',
+    rounds: 'rounds',
+    'warm-up': 'Warming up, and measuring the shop without its fault …',
+    step: (step: number) => `${step} of 6:`,
+    repeat: 'Repeating a close case:',
+    unseenLosses: 'Only your own tool sees the requests that a killed instance has lost.',
     notes: {
       best: '★ best',
+      close: 'unclear',
       short: 'too short',
       measuring: 'measuring',
       oneClient: 'not ranked: one client',
@@ -48,12 +59,9 @@ export const texts = translations(
     waiting: 'Waiting for the shop …',
     idle: 'Press "Start load", or send your own:',
     twoLoads: 'Another tool sends load too. To measure only that load, choose "my own tool" above.',
-    overloaded: 'The shop is slow or fails even without a fault. Lower the rate.',
     makeSlow: 'Now press "Slow" on an instance.',
     compare: 'Now choose another strategy, or press "Try all six".',
     tryEjection: 'No strategy avoids an instance that fails fast. Try ejection.',
-    best: (names: string, best: string, worst: string) =>
-      `Best so far: ${names}. ${best} of the requests were slow or failed, against up to ${worst}.`,
     saved: 'Saved. Repeat it with:',
     restoring: 'Restoring the shop …',
     restored: 'The shop is restored.',
@@ -66,8 +74,7 @@ export const texts = translations(
     restarts: 'Docker or Kubernetes starts a killed instance again.',
     grpcNeedsOrders: 'Only orders cause gRPC calls.',
     weightsIgnored: 'round-robin ignores weights.',
-    leaving:
-      'The shop is restored when you leave this screen, or after ten minutes. A row omits its first second.',
+    leaving: 'The shop is restored when the last operator closes the console, or after ten minutes.',
   },
   {
     heading: '哪种策略应对得最好？',
@@ -83,6 +90,7 @@ export const texts = translations(
     weight: '权重',
     service: '服务',
     verbs: { slow: '变慢', fail: '报错', kill: '终止' },
+    revive: '重启',
     states: { down: '已停止', silent: '无响应', ejected: '已剔除' },
     faults: { slow: '变慢', fail: '报错', kill: '已停止' },
     inFlight: '处理中',
@@ -93,12 +101,26 @@ export const texts = translations(
     failed: '失败',
     strategy: '策略',
     conditions: '条件',
-    time: '测量时长',
     perSecond: '请求/秒',
     healthy: '无故障',
     ended: '已结束：',
-    periods: '每次变更都会在这里新增一行。',
-    notes: { best: '★ 最佳', short: '时间太短', measuring: '测量中', oneClient: '只有一个客户端，不排名' },
+    allChanges: '所有变更',
+    transition: '切换的代价',
+    bad: (limitMs: number) => `失败或慢于 ${limitMs} ms`,
+    queueAt: (name: string) => `${name} 的排队`,
+    itsShare: '其流量占比',
+    rounds: '轮数',
+    'warm-up': '正在预热，并测量没有故障的商店……',
+    step: (step: number) => `第 ${step} 种，共 6 种：`,
+    repeat: '重测接近的策略：',
+    unseenLosses: '被终止的实例丢失了哪些请求，只有你自己的工具能看到。',
+    notes: {
+      best: '★ 最佳',
+      close: '待定',
+      short: '时间太短',
+      measuring: '测量中',
+      oneClient: '只有一个客户端，不排名',
+    },
     strategies: {
       'round-robin': '各实例轮流接收请求，不论忙闲。',
       weighted: '各实例按权重轮流接收请求。',
@@ -110,12 +132,9 @@ export const texts = translations(
     waiting: '正在等待商店……',
     idle: '点击“开始压测”，或使用自己的工具：',
     twoLoads: '另一个工具也在发送请求。若只想测量它，请在上方选择“自己的工具”。',
-    overloaded: '没有故障时商店也很慢或出错。请降低速率。',
     makeSlow: '现在点击某个实例的“变慢”。',
     compare: '现在换一种策略，或点击“六种全试”。',
     tryEjection: '任何策略都避不开快速报错的实例。请试试异常剔除。',
-    best: (names: string, best: string, worst: string) =>
-      `目前最佳：${names}。慢请求和失败请求占 ${best}，其他时段最高达 ${worst}。`,
     saved: '已保存。用以下命令重复：',
     restoring: '正在恢复商店……',
     restored: '商店已恢复。',
@@ -128,7 +147,7 @@ export const texts = translations(
     restarts: 'Docker 或 Kubernetes 会重启被终止的实例。',
     grpcNeedsOrders: '只有下单才会产生 gRPC 调用。',
     weightsIgnored: 'round-robin 不考虑权重。',
-    leaving: '离开本页或十分钟后，商店会自动恢复。每行不含第一秒。',
+    leaving: '最后一位操作员关闭控制台或十分钟后，商店会自动恢复。',
   },
 );
 
@@ -142,33 +161,26 @@ export function latency(ms: number | undefined): string {
   return ms < 10 ? `${ms.toFixed(1)} ms` : duration(ms);
 }
 
-/** Lists the faults, the settings that differ from their defaults, and the load. */
-export function describeConditions({ faults, balancing, load }: Conditions): string[] {
+/** Lists the faults and the load. */
+export function describeCircumstances({ faults, load }: Conditions): string[] {
   const t = texts();
   const words: Record<string, string> = t.faults;
-  const { grpc = 'round-robin', eject, adaptive, weights = {} } = balancing ?? {};
   return [
     ...faults.map(({ name, what }) => `${what.replace(/^\w+/, (verb) => words[verb] ?? verb)}: ${name}`),
     faults.length === 0 && t.healthy,
-    grpc !== 'round-robin' && `gRPC ${grpc}`,
-    eject && t.eject,
-    adaptive && 'adaptive',
-    ...Object.entries(weights).map(([name, weight]) => `${name} ${t.weight} ${weight}`),
     load?.scenario !== 'hot-sku' && t.loads[load?.scenario ?? 'foreign'],
+    load && `${load.rate}/s`,
   ].filter((text) => typeof text === 'string');
 }
 
 /** Names the difference between two periods, for the mark on the time axis. */
 export function describeChange(before: Conditions | undefined, after: Conditions): string {
-  const list = (conditions?: Conditions): string[] =>
-    conditions
-      ? [
-          conditions.strategy ?? [],
-          describeConditions(conditions),
-          conditions.load ? `${conditions.load.rate}/s` : [],
-        ].flat()
-      : [];
-  const added = list(after).filter((text) => !list(before).includes(text));
-  const removed = list(before).filter((text) => !list(after).includes(text));
+  const list = (conditions: Conditions): string[] => [
+    ...nameSetting(conditions, [before ?? after, after], texts()).split(' + '),
+    ...describeCircumstances(conditions),
+  ];
+  const [old, next] = [before ? list(before) : [], list(after)];
+  const added = next.filter((text) => text && !old.includes(text));
+  const removed = old.filter((text) => !next.includes(text));
   return (added.length > 0 ? added : removed.map((text) => `${texts().ended} ${text}`)).join(' · ');
 }

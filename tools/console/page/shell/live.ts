@@ -26,6 +26,9 @@ export const activeRun = computed(() =>
   run.value !== undefined && isActive(run.value) ? run.value : undefined,
 );
 
+/** True while the Load screen's test has traffic. Only a page that has shown that screen knows it. */
+export const hasLoadTest = signal(false);
+
 export function isActive({ state }: Pick<RunSummary, 'state'>): boolean {
   return state === 'running' || state === 'stopping';
 }

@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { parameter, setParameters } from '../shell/address.js';
 import { call } from '../shell/api.js';
-import { activeRun } from '../shell/live.js';
+import { activeRun, hasLoadTest } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
 import { texts } from './texts.js';
 import { traffic } from './traffic.js';
@@ -15,7 +15,7 @@ const maxIdleRate = 10;
 /** The traffic is on by default, except during a lab, a load test or an experiment, whose figures it would change. */
 export function TrafficSwitch() {
   const t = texts();
-  const isOn = (parameter('traffic') ?? (activeRun.value === undefined ? 'on' : 'off')) === 'on';
+  const isOn = (parameter('traffic') ?? (activeRun.value || hasLoadTest.value ? 'off' : 'on')) === 'on';
   useTraffic(isOn && isOperator.value);
   useProductReads(isOn && !isOperator.value);
   return (

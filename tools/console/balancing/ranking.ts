@@ -1,0 +1,178 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isOneClient, shareOf } from '#contract/console/balancing-comparison.js';
+import type { BalancedInstance, Conditions, RankedSetting, Ranking } from '#contract/console/balancing.js';
+import { countSlow, slowLimitMs, sumOf } from '#contract/console/latencies.js';
+import type { Round } from './history.js';
+import { figuresOf } from './tally.js';
+
+/** A share is clearly above another share only if it passes all of these bounds. */
+const clear = { factor: 1.5, share: 0.05, standardErrors: 3 } as const;
+/** A larger share of slow or failed requests that no fault explains shows an overloaded shop or a busy machine. */
+const maxUnexplainedShare = 0.1;
+/** An order can call an instance several times, and a single slow call makes the order slow. */
+const maxCallsPerOrder = 3;
+/** A close loser gets the most rounds, because noise can only make a setting look worse. */
+export const minRounds = { winner: 2, closeLoser: 3 } as const;
+/** A round does not count if nginx has answered a larger share of its requests by itself. */
+const maxRepeatedShare = 0.05;
+const slowLimitsMs = [25, 50, slowLimitMs, 200] as const;
+
+/** A share of slow or failed requests, and the requests of all rounds of its setting. */
+interface Share {
+  readonly share: number;
+  readonly requests: number;
+}
+
+interface Candidate {
+  readonly setting: RankedSetting;
+  /** The median round, or the worse of two middle rounds. A setting must win with this round. */
+  readonly typical: Share;
+  /**
+   * The best round, or the first quartile of many rounds, without the requests that only noise has made slow. A setting
+   * must lose with this round.
+   */
+  readonly bestCase: Share;
+  /** True if the faults explain the slow and failed requests of at least one round. */
+  readonly hasCalmRound: boolean;
+}
+
+/**
+ * Ranks the settings that were measured under the load and the faults of `current`. As in `tristate run`, the rule
+ * compares rounds, because the requests of one round all suffer from the same noise. docs/comparing.md has examples.
+ */
+export function rank(
+  all: readonly Round[],
+  current: Conditions,
+  instances: readonly BalancedInstance[],
+): Ranking {
+  const roundsUnder = (faults: Conditions['faults']): Round[] =>
+    all.filter(({ conditions }) =>
+      isDeepStrictEqual(
+        [conditions.stage, conditions.load, conditions.faults],
+        [current.stage, current.load, faults],
+      ),
+    );
+  const baseline = roundsUnder([]).slice(-2);
+  const limitMs = chooseSlowLimit(baseline, current);
+  const groups = new Map<string, Round[]>();
+  for (const round of roundsUnder(current.faults)) {
+    const key = JSON.stringify([round.conditions.strategy, round.conditions.balancing]);
+    groups.set(key, [...(groups.get(key) ?? []), round]);
+  }
+  const candidates = [...groups.values()]
+    .flatMap((rounds) => toCandidate(rounds, limitMs, instances) ?? [])
+    .sort((left, right) => left.typical.share - right.typical.share);
+  const ranked = candidates.filter(({ setting }) => setting.note === undefined);
+  const isOverloaded =
+    baseline.length > 0 &&
+    baseline.every((round) => !isBalanced(round) || badShareOf(round, limitMs) > maxUnexplainedShare);
+  const { verdict, note, noted } = isOverloaded ? overloaded : judge(ranked);
+  const settings = [...ranked, ...candidates.filter((candidate) => !ranked.includes(candidate))].map(
+    (candidate) => (noted.includes(candidate) ? { ...candidate.setting, note } : candidate.setting),
+  );
+  return { verdict, slowLimitMs: limitMs, settings };
+}
+
+interface Judgement extends Pick<Ranking, 'verdict'>, Pick<RankedSetting, 'note'> {
+  /** The candidates that get the note. */
+  readonly noted: readonly Candidate[];
+}
+
+const overloaded: Judgement = { verdict: 'overloaded', noted: [] };
+
+/** The winners are the fewest leading candidates of which each clearly beats all other candidates. */
+function judge(ranked: readonly Candidate[]): Judgement {
+  if (ranked.length < 2) return { verdict: 'open', noted: [] };
+  const bestCases = ranked.map(({ bestCase }) => bestCase.share);
+  const middle = (Math.min(...bestCases) + Math.max(...bestCases)) / 2;
+  const isClose = ({ bestCase }: Candidate): boolean => bestCase.share < middle;
+  const canLose = (loser: Candidate): boolean =>
+    loser.hasCalmRound && (!isClose(loser) || loser.setting.rounds >= minRounds.closeLoser);
+  for (let count = 1; count < ranked.length; count += 1) {
+    const [winners, losers] = [ranked.slice(0, count), ranked.slice(count)];
+    if (!winners.every((winner) => losers.every((loser) => beats(winner, loser)))) continue;
+    const unproven = [
+      ...winners.filter(({ setting }) => setting.rounds < minRounds.winner),
+      ...losers.filter((loser) => !canLose(loser)),
+    ];
+    if (unproven.length === 0) return { verdict: 'winner', note: 'best', noted: winners };
+    return { verdict: 'noise', note: 'close', noted: unproven };
+  }
+  const differs = ranked.some((one) => ranked.some((other) => isClearlyBelow(one.bestCase, other.bestCase)));
+  const noted = ranked.filter((candidate) => !candidate.hasCalmRound || (differs && isClose(candidate)));
+  return { verdict: noted.length > 0 ? 'noise' : 'tie', note: 'close', noted };
+}
+
+/** A setting cannot win with more failures, so that an instance that fails fast does not look good. */
+const beats = (winner: Candidate, loser: Candidate): boolean =>
+  isClearlyBelow(winner.typical, loser.bestCase) &&
+  winner.setting.failedShare <= loser.setting.failedShare + clear.share;
+
+function isClearlyBelow(low: Share, high: Share): boolean {
+  const pooled = (low.share * low.requests + high.share * high.requests) / (low.requests + high.requests);
+  const error = Math.sqrt(pooled * (1 - pooled) * (1 / low.requests + 1 / high.requests));
+  return (
+    high.share > Math.max(clear.factor * low.share + clear.share, low.share + clear.standardErrors * error)
+  );
+}
+
+function toCandidate(
+  rounds: readonly Round[],
+  limitMs: number,
+  instances: readonly BalancedInstance[],
+): Candidate | undefined {
+  const faults = rounds[0]?.conditions.faults ?? [];
+  const faulty = instances.filter(({ name }) => faults.some((fault) => fault.name === name));
+  const peersOf = (service = 'inventory'): BalancedInstance[] =>
+    instances.filter((instance) => instance.service === service);
+  const counted = rounds.filter(isBalanced);
+  const measured = (counted.length > 0 ? counted : rounds)
+    .map((round) => {
+      const figures = figuresOf(round.tally);
+      const shares = faulty.map((instance) => shareOf([figures], instance, peersOf(instance.service)));
+      const faultyShare = Math.min(1, sumOf(shares));
+      return { ...round, ...figures, share: badShareOf(round, limitMs), faultyShare };
+    })
+    .sort((left, right) => left.share - right.share);
+  const typical = measured[Math.floor(measured.length / 2)];
+  if (typical === undefined) return undefined;
+  const { conditions, share, faultyShare, queued, meanMs, p99Ms } = typical;
+  const faultsShares = measured.map((round) => Math.min(round.share, round.faultyShare));
+  const bestShare =
+    faultsShares.sort((left, right) => left - right)[Math.floor((measured.length - 1) / 4)] ?? 0;
+  const requests = sumOf(measured.map((round) => round.requests));
+  const calls = conditions.load?.scenario === 'order' ? maxCallsPerOrder : 1;
+  const setting: RankedSetting = {
+    conditions,
+    rounds: counted.length,
+    badShare: share,
+    failedShare: typical.failed / typical.requests,
+    faultyShare,
+    queued,
+    meanMs,
+    p99Ms,
+    note: isOneClient(typical, peersOf(faulty[0]?.service)) ? 'oneClient' : undefined,
+  };
+  const hasCalmRound =
+    counted.length > 0 &&
+    measured.some((round) => round.share <= calls * round.faultyShare + maxUnexplainedShare);
+  return { setting, typical: { share, requests }, bestCase: { share: bestShare, requests }, hasCalmRound };
+}
+
+/** Returns a limit well above the latency without a fault, and below the delay of a slow instance if possible. */
+function chooseSlowLimit(baseline: readonly Round[], { faults }: Conditions): number {
+  const p90sMs = baseline.map(({ tally }) => figuresOf(tally).p90Ms ?? 0);
+  const halfDelaysMs = faults.map(({ byMs = Infinity }) => byMs / 2);
+  const minLimitMs = Math.max(
+    p90sMs.length > 0 ? 2 * Math.min(...p90sMs) : 0,
+    Math.min(slowLimitMs, ...halfDelaysMs),
+  );
+  return slowLimitsMs.find((limitMs) => limitMs >= minLimitMs) ?? Math.max(...slowLimitsMs);
+}
+
+const isBalanced = ({ tally }: Round): boolean =>
+  (tally.repeated ?? 0) <= maxRepeatedShare * figuresOf(tally).requests;
+
+function badShareOf({ tally }: Round, limitMs: number): number {
+  return (countSlow(tally.latencies, limitMs) + tally.failed) / figuresOf(tally).requests;
+}

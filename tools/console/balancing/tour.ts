@@ -1,0 +1,111 @@
+import { waitFor } from '#client/wait-for.js';
+import type { Ranking, TourProgress } from '#contract/console/balancing.js';
+import { frontDoorStrategies, type ClientStrategy } from '#protocols/balancing/strategy.js';
+import type { Controls } from './controls.js';
+import type { History, Round } from './history.js';
+import { minRounds } from './ranking.js';
+
+const grpcStrategies: readonly ClientStrategy[] = [
+  'round-robin',
+  'consistent-hash',
+  'least-conn',
+  'random-two',
+  'least-request',
+  'ewma',
+];
+/** The warm-up lasts until the shop is fast without a fault. */
+const warmUpRounds = { min: 2, max: 6 } as const;
+const maxRepeats = 6;
+/** The load has ended if a round takes longer. */
+const maxRoundMs = 30_000;
+
+export interface TourParts {
+  readonly controls: Pick<Controls, 'change' | 'suspendFaults' | 'resumeFaults'>;
+  readonly history: History;
+  readonly rank: () => Ranking;
+  /** Aborts when an operator changes or restores the shop. */
+  readonly signal: AbortSignal;
+}
+
+/** "Try all six": warms the shop up without its faults, measures each strategy, and repeats the close cases. */
+export class Tour {
+  /** Undefined after the end of the tour. */
+  progress: TourProgress | undefined = { phase: 'warm-up', step: 0 };
+  private layer: 'frontDoor' | 'grpc' = 'frontDoor';
+
+  constructor(private readonly parts: TourParts) {}
+
+  /** Leaves the shop with the best strategy, or without a winner with its former strategy. */
+  async run(): Promise<void> {
+    const { controls, history, rank } = this.parts;
+    try {
+      history.rounds = [];
+      const suspended = await controls.suspendFaults();
+      const { load, balancing, faults } = (await this.warmUp()).conditions;
+      if (rank().verdict === 'overloaded') return;
+      await controls.resumeFaults();
+      // nginx chooses only the instance that takes an order. The other instances get their part over gRPC.
+      const isBehindOrder = [...suspended, ...faults].some(({ name }) => !name.startsWith('order-'));
+      if (load?.scenario === 'order' && isBehindOrder) this.layer = 'grpc';
+      const strategies = this.layer === 'grpc' ? grpcStrategies : frontDoorStrategies;
+      for (const [index, strategy] of strategies.entries())
+        await this.measure({ phase: 'measure', step: index + 1, strategy });
+      await this.repeatCloseCases();
+      const best = rank().settings.find(({ note }) => note === 'best')?.conditions.balancing;
+      await this.choose((best ?? balancing)?.[this.layer]);
+    } finally {
+      await controls.resumeFaults().finally(() => (this.progress = undefined));
+    }
+  }
+
+  private async warmUp(): Promise<Round> {
+    let round = await this.nextRound(this.parts.history.clockMs);
+    for (let count = 1; count < warmUpRounds.max; count += 1) {
+      if (count >= warmUpRounds.min && this.parts.rank().verdict !== 'overloaded') break;
+      round = await this.nextRound(round.atMs + 1);
+    }
+    return round;
+  }
+
+  private async repeatCloseCases(): Promise<void> {
+    for (let step = 1; step <= maxRepeats; step += 1) {
+      const close = this.parts
+        .rank()
+        .settings.filter(({ note, rounds }) => note === 'close' && rounds < minRounds.closeLoser)
+        .toSorted((left, right) => left.rounds - right.rounds)
+        .map(({ conditions }) => conditions.balancing?.[this.layer]);
+      // The strategy in force needs no time to settle.
+      const strategy = close.find((name) => name === this.progress?.strategy) ?? close[0];
+      if (strategy === undefined) return;
+      await this.measure({ phase: 'repeat', step, strategy });
+    }
+  }
+
+  private async measure(progress: Required<TourProgress>): Promise<void> {
+    const { history } = this.parts;
+    const continues = this.progress?.strategy === progress.strategy;
+    this.progress = progress;
+    if (!continues) await this.choose(progress.strategy);
+    const fromMs = continues ? (history.rounds.at(-1)?.atMs ?? 0) + 1 : history.clockMs;
+    const { conditions } = await this.nextRound(fromMs);
+    if (conditions.balancing?.[this.layer] !== progress.strategy)
+      throw new Error('Another program has changed the strategy');
+  }
+
+  private choose(strategy: ClientStrategy | undefined): Promise<void> {
+    this.parts.signal.throwIfAborted();
+    return this.parts.controls.change({ balancing: { [this.layer]: strategy } });
+  }
+
+  /** Waits for the first round that begins at `fromMs` or later. */
+  private async nextRound(fromMs: number): Promise<Round> {
+    const { history, signal } = this.parts;
+    const find = (): Round | undefined => {
+      signal.throwIfAborted();
+      return history.rounds.find(({ atMs }) => atMs >= fromMs);
+    };
+    const round = await waitFor(find, { timeoutMs: maxRoundMs });
+    if (round === undefined) throw new Error('The shop has too little traffic for a comparison');
+    return round;
+  }
+}

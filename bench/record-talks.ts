@@ -138,7 +138,7 @@ async function recordBalancing({ session, stopVisitors }: RecordedShop): Promise
     await session.call('POST', '/api/balancing', change);
     await delay(forMs);
   };
-  await delay(phaseMs);
+  await delay(pollIntervalMs);
   await show({ load: { scenario: 'hot-sku', rate: 200 } }, warmUpMs);
   await session.call('DELETE', '/api/balancing');
   await delay(pollIntervalMs);

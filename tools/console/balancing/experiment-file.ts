@@ -48,7 +48,8 @@ export function toExperimentFile(
   const faults = periods.flatMap(({ conditions }) => conditions.faults);
   const faulty = instances.filter(({ name }) => faults.some((fault) => fault.name === name));
   const during = `1s-${duration}`;
-  const slowShare = { figure: 'slow-share', during, limit: `${ranking?.slowLimitMs ?? slowLimitMs}ms` };
+  const limit = ranking && ranking.slowLimitMs !== slowLimitMs ? `${ranking.slowLimitMs}ms` : undefined;
+  const slowShare = { figure: 'slow-share', during, limit };
   const names = nameVariants(periods.map(({ conditions }) => conditions));
   const { answer, expectations } = writeAnswer(ranking, names, slowShare);
   return toYaml({

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isOneClient, shareOf } from '#contract/console/balancing-comparison.js';
+import { countHandled, isOneClient, shareOf } from '#contract/console/balancing-comparison.js';
 import type { BalancedInstance, Conditions, RankedSetting, Ranking } from '#contract/console/balancing.js';
 import { countSlow, slowLimitMs, sumOf } from '#contract/console/latencies.js';
 import type { Round } from './history.js';
@@ -141,7 +141,9 @@ function toCandidate(
   const bestShare =
     faultsShares.sort((left, right) => left - right)[Math.floor((measured.length - 1) / 4)] ?? 0;
   const requests = sumOf(measured.map((round) => round.requests));
-  const calls = conditions.load?.scenario === 'order' ? maxCallsPerOrder : 1;
+  // Another tool's orders show in the calls between the services.
+  const hasCalls = countHandled([typical], instances) > 2 * typical.requests;
+  const calls = conditions.load?.scenario === 'order' || hasCalls ? maxCallsPerOrder : 1;
   const setting: RankedSetting = {
     conditions,
     rounds: counted.length,

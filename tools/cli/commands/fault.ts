@@ -191,7 +191,10 @@ async function list(options: ShopOptions): Promise<void> {
   const lags = (await control.database.findAll()).flatMap((cluster) => cluster.lags);
   if (options.json) return printJson({ faults, lags, ended });
   const lines = [...faults.map(line), ...lags.map(lagLine)];
-  if (lines.length === 0) lines.push('No fault is in force.');
+  if (lines.length === 0)
+    lines.push(
+      'No fault is in force at a failpoint. `npx tristate process list` shows slow, paused and killed processes.',
+    );
   if (ended.length > 0) lines.push('', 'Ended:');
   for (const fault of ended.slice(0, maxEndedShown))
     lines.push(`${fault.id}  ${fault.point}  ${fault.action}  ${fault.ended}, acted ${fault.acted}×`);

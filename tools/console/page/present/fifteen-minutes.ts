@@ -10,7 +10,7 @@ export const fifteenMinutes: [en: string, zh: string] = [
 One shop, ten architectures. At each step we see what hurts, change it, and pay a price. The figures are recorded; the key C shows their conditions.
 
 /
-The first customer is this room. Press "Buy". We will look for this order after every step.
+This room is a customer. Press "Buy". After every step, we will look for the first order that this console has placed.
 
 /grow/1
 This is the whole shop. Visitors are buying now. Watch the bottom: confirmed orders, failed requests, and your order.
@@ -81,7 +81,7 @@ Did we lose money on the way? Press "Check money and stock".
 一家商店，十种架构。每一步都先看哪里痛，再动手改，最后付出代价。数字来自实测记录，按 C 键可以看到测量条件。
 
 /
-第一位顾客就是在座各位。点击“支付”。每走一步，我们都会回来找这个订单。
+在座各位就是顾客。点击“支付”。每走一步，我们都会回来找这个控制台下的第一个订单。
 
 /grow/1
 这就是整家商店。访客正在购买。请留意下方：已确认的订单、失败的请求，还有你们的订单。

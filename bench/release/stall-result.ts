@@ -53,11 +53,16 @@ export function recoverySeconds(confirmedEachSecond: readonly number[], rate: nu
   return windows.at(-1) === true ? windows.lastIndexOf(false) + 1 : confirmedEachSecond.length;
 }
 
-/** @param currentVersion the name of the version that was compared with 0.6.0 */
-export function stallTable({ millicores, stages }: StallResult, currentVersion = 'this checkout'): Table {
+const versionOfRelease: Readonly<Record<string, string>> = { '97919d07': '0.5.0', '0884aa92': '0.6.0' };
+
+/** @param currentVersion the name of the version that was compared with the release */
+export function stallTable(
+  { release, millicores, stages }: StallResult,
+  currentVersion = 'this checkout',
+): Table {
   const { customers, share, stallMs, observedMs } = stallPlan;
   const rows = stages.flatMap(({ stage, rounds }) => [
-    { stage, version: '0.6.0', runs: rounds.map(({ former }) => former) },
+    { stage, version: versionOfRelease[release] ?? release, runs: rounds.map(({ former }) => former) },
     { stage, version: currentVersion, runs: rounds.map(({ current }) => current) },
   ]);
   const method =

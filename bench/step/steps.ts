@@ -94,7 +94,7 @@ export const steps: Readonly<Record<ComparisonName, Step>> = {
   'shared-cluster': splitInto('shared'),
   'own-clusters': splitInto('separate'),
   'large-machine': {
-    condition: 'orders; no batching and no quotas; both shops and the load share two cores',
+    condition: 'orders; no batching and no quotas; all shops and the load share two cores',
     // The monolith does not batch. So the second shop shows the price of the services alone, and the third shop shows
     // how much of that price the default of stage 10 wins back.
     sides: [{ stage: 1 }, { stage: 10, values: { orders: { batching: false } } }, { stage: 10 }],

@@ -80,8 +80,15 @@ export function stepSection(): Section {
     return [title, change] as const;
   });
   const batched = results.map(({ comparison }) => describeBatched(comparison)).join('');
+  const otherRuns = results
+    .filter(({ plan }) => plan.runs !== first.plan.runs)
+    .map(
+      ({ comparison, plan, machine }) =>
+        ` The row \`${comparison.name}\` has ${plan.runs} alternations, from ${machine.date.slice(0, 10)}.`,
+    )
+    .join('');
   const table = tableOf(
-    `${describeMethod(first)} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none. ${batched}`.trimEnd(),
+    `${describeMethod(first)}${otherRuns} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none. ${batched}`.trimEnd(),
     results.map(({ comparison }) => comparison),
     {
       name: ({ name }) => name,

@@ -7,6 +7,7 @@ import { startBrowser } from './browser.js';
 import { describeLoad } from './describe-load.js';
 import { describeMatrix } from './describe-matrix.js';
 import { describeOutcomeCards } from './describe-outcome-cards.js';
+import { describeRemoteControl } from './describe-remote-control.js';
 import { describeScreens, type Appearance } from './describe-screens.js';
 import { describeShopping } from './describe-shopping.js';
 import { describeTimeout } from './describe-timeout.js';
@@ -61,6 +62,7 @@ export function describeConsole(
     if (hasScreens) {
       describe('screens', () => describeScreens(() => underTest, appearance));
       describe('the matrix', () => describeMatrix(() => underTest, appearance));
+      describeRemoteControl(() => underTest);
     }
     if (hasBalancing) describe('the Load screen', () => describeLoad(() => underTest));
     describe('the shop', () => describeShopping(() => underTest));

@@ -1,5 +1,5 @@
 import { useEffect } from 'preact/hooks';
-import { useSignal } from '@preact/signals';
+import { untracked, useSignal } from '@preact/signals';
 import { newShopCommand } from '../stages/grow/texts.js';
 import { loadRecording } from '../stages/recording.js';
 import { setParameters } from '../shell/address.js';
@@ -10,13 +10,14 @@ import { useTraffic } from '../topology/use-traffic.js';
 import { blacken, isBlack, openProjector, shownAddress } from './projector.js';
 import { ProcessActions } from './process-actions.js';
 import {
+  beginTalk,
   builtInName,
   builtInTalk,
   chooseTalk,
   current,
   goTo,
   openTalk,
-  startedAtMs,
+  secondsSinceStart,
   talk,
   talkNames,
 } from './talk.js';
@@ -67,6 +68,7 @@ const texts = translations(
 
 /** The window of the speaker: notes, the next step, the time, and the buttons. */
 export function Screen() {
+  untracked(beginTalk);
   const t = texts();
   const { title, steps } = talk.value;
   const index = current.value;
@@ -214,8 +216,6 @@ function OwnTalk() {
 }
 
 const tickMs = 1_000;
-
-const secondsSinceStart = (): number => Math.floor((performance.now() - startedAtMs) / 1_000);
 
 /** Time since the speaker has opened the talk. */
 function Clock() {

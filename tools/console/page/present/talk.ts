@@ -13,19 +13,33 @@ import { tenMinutes } from './ten-minutes.js';
 
 // The talk continues while this window shows another screen.
 const own = signal<Talk | undefined>(undefined);
-const step = signal(Number(parameter('step')) || 1);
-export const startedAtMs = performance.now();
+const step = signal(1);
+/** Undefined until this window has shown the speaker's notes. */
+let startedAtMs: number | undefined;
 
 const builtInTexts = { outcomes: tenMinutes, growth: translations(...fifteenMinutes) } as const;
 export type TalkName = keyof typeof builtInTexts;
 export const talkNames = Object.keys(builtInTexts) as TalkName[];
 
-const chosen = signal(talkNames.find((name) => name === parameter('talk')));
+const chosen = signal<TalkName | undefined>(undefined);
 
-// A shop that was started at stage 1 is there to grow.
-effect(() => {
-  if (shop.value?.stage === 1 && chosen.peek() === undefined) chosen.value = 'growth';
-});
+/**
+ * Makes this window the speaker's window, at the talk and the step of its address. Later calls do nothing.
+ * The projector's window loads this module too, with the slides, so loading the module must have no effect.
+ */
+export function beginTalk(): void {
+  if (startedAtMs !== undefined) return;
+  startedAtMs = performance.now();
+  step.value = Number(parameter('step')) || 1;
+  chosen.value = talkNames.find((name) => name === parameter('talk'));
+  onTurn((by) => goTo(current.value + by));
+  // A shop that was started at stage 1 is there to grow.
+  effect(() => {
+    if (shop.value?.stage === 1 && chosen.peek() === undefined) chosen.value = 'growth';
+  });
+}
+
+export const secondsSinceStart = (): number => Math.floor((performance.now() - (startedAtMs ?? 0)) / 1_000);
 
 /** Undefined for a talk from a file. */
 export const builtInName = computed(() =>
@@ -56,8 +70,6 @@ export function goTo(index: number): void {
   if (next.heals === true && isOperator.value && activeRun.value === undefined) healAll();
   showOnProjector(next.address);
 }
-
-onTurn((by) => goTo(current.value + by));
 
 /** @returns whether the text is a talk. If not, the present one stays. */
 export function openTalk(text: string): boolean {

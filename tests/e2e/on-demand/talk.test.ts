@@ -60,7 +60,7 @@ describe.each(['en', 'zh'] as const)('the built-in talk in %s, followed literall
   it('shows the orders that a crash leaves half done, without and with a coordinator', async () => {
     await talk.next();
     expect(await numberIn('[data-step=crash-in-order] .value')).toBeGreaterThan(0);
-    expect(await textOf('.ratio b')).toBe('0');
+    expect(await talk.screen.locator('[data-step=crash-in-order] .value').last().innerText()).toBe('0');
   });
   describeKill();
   describeCrash(language);

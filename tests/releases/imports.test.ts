@@ -21,7 +21,7 @@ import { releases } from './read-surface.js';
 
 /** 0.4.0, 0.5.0 and 0.6.0, of which every module is public. Later releases offer only what docs/imports.md lists. */
 const fullyPublic = ['0342a919', '97919d07', '0884aa92'];
-const commits = [...new Set([...fullyPublic, ...releases.slice(releases.indexOf('0342a919'))])];
+const commits = releases.slice(releases.indexOf('0342a919'));
 
 /** Evaluates an expression for each `path` in Node itself, because Jest has a resolver of its own. */
 function mapInNode(paths, expression) {

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { violatingGids } from '#client/repair-all.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { answersOk } from '#launcher/readiness.js';
 import { readRunRecord, type RunRecord } from '#launcher/run-record.js';
@@ -16,7 +17,7 @@ import { correctBooks, EvolvingShop } from '../evolving-shop.js';
 import { expectOpen } from '../launched-shops.js';
 import { sendTransfer } from '../send-transfer.js';
 import { TestShop, tristate } from '../shop.js';
-import { Customer, listProducts, ShopClient, type Product } from '../shop-client.js';
+import { Customer, listProducts, plentifulProducts, ShopClient, type Product } from '../shop-client.js';
 import { waitUntil } from '../wait-until.js';
 import { buildRelease, buildsFolder, copyRelease, useCurrentProgram } from '../../releases/build-release.js';
 import { readLiveSurface } from '../../releases/read-live-surface.js';
@@ -88,6 +89,40 @@ describe('the transfers of 350614b3', () => {
       expect([await ann.latestBalanceMinor(), await ben.latestBalanceMinor()]).toEqual([60, 40]);
       expect(await shop.verify()).toMatchObject({ ok: true });
     }));
+});
+
+describe('the correcting entries of 0884aa92', () => {
+  it('still count, and the orders that this release has left damaged are repaired once', () => {
+    const folder = buildRelease('0884aa92');
+    return withFormerShop(folder, async (shop, former) => {
+      const run = async (args: string[], program?: string) =>
+        expect(await tristate([...args, '--state', shop.stateFolder], program)).toMatchObject({
+          exitCode: 0,
+        });
+      const findDamaged = async () => violatingGids(await shop.verify('--wait', '2')).sort();
+      const customer = await Customer.open(shop.url);
+      const opening = await customer.latestBalanceMinor();
+      const [{ sku, priceMinor }] = await plentifulProducts(customer);
+      const wrong = ['-f', join(folder, 'examples/releases/wrong.yaml')];
+      await run(['release', 'start', ...wrong, '--set', 'services.account.canary.percent=100'], former);
+      // The wrong release does not affect TCC, which reserves the money first.
+      const affected = ['2pc', '3pc', 'saga'];
+      for (const protocol of [...affected, ...affected])
+        await customer.postOrder({ items: [{ sku, quantity: 1 }], protocol });
+      await run(['release', 'rollback'], former);
+      const damaged = await findDamaged();
+      expect(damaged).toHaveLength(2 * affected.length);
+      for (const gid of damaged.splice(0, affected.length))
+        await run(['transaction', 'repair', gid], former);
+      await run(['down'], former);
+
+      await shop.start();
+      expect(await findDamaged()).toEqual(damaged);
+      await run(['transaction', 'repair', '--all']);
+      expect(await customer.latestBalanceMinor()).toBe(opening - 2 * affected.length * priceMinor);
+      expect(await shop.verify()).toMatchObject({ ok: true });
+    });
+  });
 });
 
 describe('a folder that 7acfcf37 has evolved to stage 8', () => {

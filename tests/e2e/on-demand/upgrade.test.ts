@@ -2,6 +2,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { ControlClient } from '#client/control-client.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
 import { violatingGids } from '#client/repair-all.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { answersOk } from '#launcher/readiness.js';
@@ -25,6 +27,8 @@ import { readSurface, recordedSurface, releases } from '../../releases/read-surf
 
 jest.setTimeout(900_000);
 const deadlineMs = 120_000;
+/** Long enough for the current processes to rest. */
+const silenceMs = 10_000;
 const protocols = ['2pc', '3pc', 'tcc', 'saga'];
 
 describe.each(releases)('the release %s', (commit) => {
@@ -173,6 +177,32 @@ describe.each(releases.slice(1))('a rolling upgrade from %s', (commit) => {
         });
       }
       await expectOneOutcomeEach(shop, [...streams, probe]);
+    }));
+});
+
+describe('resting processes beside processes of 0884aa92, which never rest', () => {
+  const folder = join(buildsFolder, `resting-${process.pid}`);
+  beforeAll(() => copyRelease(buildRelease('0884aa92'), folder));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it('lose no order when the primary pauses, and when the next primary is killed', () =>
+    withFormerShop(folder, async (shop) => {
+      const streams = await openStreams(shop, 4);
+      for (const service of ['inventory', 'account', 'order', 'coordinator', 'database-failover'])
+        await replaceProcess(shop, folder, `${service}-1`);
+      const { database } = new ControlClient(new FrontDoorClient(shop.url), shop.adminToken);
+      const settle = (afterEpoch: number) =>
+        waitUntil('a steady cluster', deadlineMs, async () => {
+          const cluster = await database.poll();
+          return cluster?.phase === 'steady' && cluster.epoch > afterEpoch ? cluster : undefined;
+        });
+      for (const [verb, ...options] of [['pause', '--for', '8s'], ['kill']]) {
+        const { primary, epoch } = await settle(0);
+        await delay(silenceMs);
+        expect(await tristate(['process', verb, primary, ...options, '--state', shop.stateFolder])).toMatchObject({ exitCode: 0 });
+        await underLoad(streams, settle(epoch).then(() => undefined));
+        await expectOneOutcomeEach(shop, streams);
+      }
     }));
 });
 

@@ -149,7 +149,7 @@ export function StrategyControls({ view: { conditions, hasTraffic, tour } }: Vie
         aria-pressed={balancing?.eject === true}
         onClick={() => change({ balancing: { eject: !balancing?.eject } })}
       >
-        {t.eject}
+        {t.ejectFailing}
       </button>
     </fieldset>
   );

@@ -12,7 +12,16 @@ import { LoadControls, StrategyControls } from './controls.js';
 import { PeriodsTable } from './periods-table.js';
 import { Picture } from './picture.js';
 import { RankingChart } from './ranking-chart.js';
-import { isLocked, liveView, pendingCalls, problem, savedFile, shownInstances, useUpdates } from './store.js';
+import {
+  isLocked,
+  liveView,
+  pendingCalls,
+  pendingLoad,
+  problem,
+  savedFile,
+  shownInstances,
+  useUpdates,
+} from './store.js';
 import { texts } from './texts.js';
 import { isExported } from '../shell/exported.js';
 
@@ -86,6 +95,7 @@ function advise(view: BalancingUpdate): ComponentChildren {
   const result = ranking?.sentence?.[language.value];
   if (isExported) return result ?? t.waiting;
   if (isLocked.value) return result ?? t.visitor;
+  if (pendingLoad.value?.scenario === 'order' && load?.scenario !== 'order') return t.openingAccounts;
   if (pendingCalls.value > 0) return t.waiting;
   const restored = control === 'restored' ? `${t.restored} ` : '';
   // In a container, the console knows only the shop's internal address.

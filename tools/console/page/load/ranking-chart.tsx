@@ -33,7 +33,7 @@ export function RankingChart({ ranking: { settings, slowLimitMs }, tour }: Chart
             <td class="faulty">
               <Queue length={Math.round(queued)} />
             </td>
-            {[percent(faultyShare), latency(meanMs), latency(p99Ms), rounds].map((cell, column) => (
+            {[percent(faultyShare), latency(meanMs), latency(p99Ms), `${rounds}×`].map((cell, column) => (
               <td key={column}>{cell}</td>
             ))}
           </tr>

@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.6.0
+      image: tristate:0.7.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18
@@ -23,10 +23,10 @@ annotations:
       image: nginx:1.30
   artifacthub.io/changes: |
     - kind: added
-      description: With pods.drainOneAtATime, a drain moves one pod of the shop at a time.
+      description: With pods.maxTurnWaitSeconds, the pods of the services take turns during an upgrade.
     - kind: added
-      description: With pods.patience, the database failover tolerates saturated nodes.
+      description: With image.programTags, each program can have its own image tag.
+    - kind: added
+      description: With exposure.nodePort, the shop has a fixed port on each node.
     - kind: changed
-      description: Probes wait longer before they restart a container.
-    - kind: changed
-      description: Alerts and the dashboard select only the jobs of their own release.
+      description: A process reports an image.tag other than the chart's version as a part of its version.

@@ -25,7 +25,7 @@ import { describePods } from './pods.js';
 import { createNamespace, removeNamespace } from './release.js';
 import { followTutorial } from './tutorial-check.js';
 
-const image = 'tristate:0.6.0';
+const image = 'tristate:0.7.0';
 
 interface Options {
   readonly context?: string;

@@ -116,8 +116,7 @@ describe('the correcting entries of 0884aa92', () => {
       await run(['release', 'rollback'], former);
       const damaged = await findDamaged();
       expect(damaged).toHaveLength(2 * affected.length);
-      for (const gid of damaged.splice(0, affected.length))
-        await run(['transaction', 'repair', gid], former);
+      for (const gid of damaged.splice(0, affected.length)) await run(['transaction', 'repair', gid], former);
       await run(['down'], former);
 
       await shop.start();
@@ -199,8 +198,13 @@ describe('resting processes beside processes of 0884aa92, which never rest', () 
       for (const [verb, ...options] of [['pause', '--for', '8s'], ['kill']]) {
         const { primary, epoch } = await settle(0);
         await delay(silenceMs);
-        expect(await tristate(['process', verb, primary, ...options, '--state', shop.stateFolder])).toMatchObject({ exitCode: 0 });
-        await underLoad(streams, settle(epoch).then(() => undefined));
+        expect(
+          await tristate(['process', verb, primary, ...options, '--state', shop.stateFolder]),
+        ).toMatchObject({ exitCode: 0 });
+        await underLoad(
+          streams,
+          settle(epoch).then(() => undefined),
+        );
         await expectOneOutcomeEach(shop, streams);
       }
     }));

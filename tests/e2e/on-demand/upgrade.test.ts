@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
+import { LauncherClient } from '#client/launcher-client.js';
 import { violatingGids } from '#client/repair-all.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { answersOk } from '#launcher/readiness.js';
@@ -195,18 +196,18 @@ describe('resting processes beside processes of 0884aa92, which never rest', () 
           const cluster = await database.poll();
           return cluster?.phase === 'steady' && cluster.epoch > afterEpoch ? cluster : undefined;
         });
-      for (const [verb, ...options] of [['pause', '--for', '8s'], ['kill']]) {
+      const launcher = new LauncherClient(runOf(shop).acts!.port, shop.adminToken);
+      for (const verb of ['pause', 'kill'] as const) {
         const { primary, epoch } = await settle(0);
         await delay(silenceMs);
-        expect(
-          await tristate(['process', verb, primary, ...options, '--state', shop.stateFolder]),
-        ).toMatchObject({ exitCode: 0 });
+        // The orders begin after the fault, because asynchronous replicas may miss the last writes before a fault.
+        await launcher.begin(primary, { verb, forMs: 8_000 });
         await underLoad(
           streams,
           settle(epoch).then(() => undefined),
         );
-        await expectOneOutcomeEach(shop, streams);
       }
+      await expectOneOutcomeEach(shop, streams);
     }));
 });
 

@@ -5,7 +5,7 @@ import type { Topology } from '#contract/control/schemas.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
 import { median } from '#load/median.js';
 import { ConsoleProblem } from '../http/console-problem.js';
-import { nameVariants, writeAnswer } from './experiment-texts.js';
+import { nameVariants, writeAnswer, writeQuestion } from './experiment-texts.js';
 
 /** The limit of an experiment file. */
 const maxVariants = 12;
@@ -53,7 +53,7 @@ export function toExperimentFile(
   const names = nameVariants(periods.map(({ conditions }) => conditions));
   const { answer, expectations } = writeAnswer(ranking, names, slowShare);
   return toYaml({
-    question: 'Which strategy copes best?',
+    question: writeQuestion(ranking),
     answer,
     about: [
       'Each variant repeats a period of the Load screen. Raise "rounds" in the file to see how much the figures vary.',

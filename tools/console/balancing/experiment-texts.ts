@@ -30,6 +30,12 @@ function listCircumstances(conditions: Conditions | undefined): string[] {
   ];
 }
 
+/** Asks for the best strategy under the faults of the ranking. */
+export function writeQuestion(ranking: Ranking | undefined): string {
+  const faults = ranking?.settings[0]?.conditions.faults.map(({ name, what }) => `${name}: ${what}`) ?? [];
+  return `Which strategy copes best${faults.length > 0 ? ` with a fault (${faults.join(', ')})` : ''}?`;
+}
+
 /**
  * Writes an `answer` that begins with the screen's winners, and the expectations that they beat each loser again. A
  * report shows that answer only if its own run has met these expectations.

@@ -1,7 +1,7 @@
 import { nameSetting } from '#contract/console/balancing-comparison.js';
 import type { Conditions, RankedSetting, Ranking } from '#contract/console/balancing.js';
 
-const percent = (share: number): string => `${Math.round(100 * share)}\u00a0%`;
+const percent = (share: number): string => `${share < 0.01 ? '<1' : Math.round(100 * share)}\u00a0%`;
 
 const en = {
   eject: 'ejection',

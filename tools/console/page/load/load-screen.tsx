@@ -84,20 +84,21 @@ function advise(view: BalancingUpdate): ComponentChildren {
         {describeProblem(problem.value.code)} {problem.value.detail}
       </span>
     );
+  if (control === 'restoring' || control === 'restore-failed') return t[control];
+  const restored = control === 'restored' ? `${t.restored} ` : '';
   if (savedFile.value)
     return (
       <>
+        {restored}
         {t.saved} <Command text={`npx tristate run ${savedFile.value} --html report.html`} />
       </>
     );
-  if (control === 'restoring' || control === 'restore-failed') return t[control];
   if (tour) return describeTour(tour);
   const result = ranking?.sentence?.[language.value];
   if (isExported) return result ?? t.waiting;
   if (isLocked.value) return result ?? t.visitor;
   if (pendingLoad.value?.scenario === 'order' && load?.scenario !== 'order') return t.openingAccounts;
   if (pendingCalls.value > 0) return t.waiting;
-  const restored = control === 'restored' ? `${t.restored} ` : '';
   // In a container, the console knows only the shop's internal address.
   const url = shop.value?.where === 'local' ? shop.value.url : '$SHOP_URL';
   if (!hasTraffic && !load && ranking?.verdict !== 'winner')

@@ -59,6 +59,12 @@ function Plot({ samples, label, series }: PlotProps): JSX.Element {
   );
 }
 
+/** Shortens the text of a mark for a narrow period. @param width in percent of the time axis */
+function fitMark(text: string, width: number): string {
+  if (width < 6) return '';
+  return width < 14 ? text.replace('gRPC ', '').replace(/ · .*/, '') : text;
+}
+
 /** The latency and each instance's share of the traffic on one time axis, with a mark for each change. */
 export function Picture({ view }: ViewProps): JSX.Element {
   const t = texts();
@@ -68,6 +74,7 @@ export function Picture({ view }: ViewProps): JSX.Element {
   const latest = hasTraffic ? samples.at(-1) : undefined;
   const measured = hasTraffic ? periods.at(-1) : periods.findLast(({ requests }) => requests > 0);
   const title = measured === undefined || measured.conditions.load ? t.customers : t.servers;
+  const all = periods.map(({ conditions }) => conditions);
   const ticks = [1, 2, 3, 4].map((tick) => (Math.floor(startMs / tickMs) + tick) * tickMs);
   return (
     <section class="live-picture" data-crowded={shownInstances.value.length > 2 || undefined}>
@@ -84,10 +91,10 @@ export function Picture({ view }: ViewProps): JSX.Element {
         {periods.map(({ number, atMs, conditions, requests }, index) => {
           const width = place(periods[index + 1]?.atMs ?? startMs + windowMs) - place(atMs);
           if (width === 0 || (requests === 0 && !hasTraffic)) return null;
-          const text = describeChange(periods[index - 1]?.conditions, conditions);
+          const text = describeChange(periods[index - 1]?.conditions, conditions, all);
           return (
             <li key={number} title={text} style={{ left: `${place(atMs)}%`, width: `${width}%` }}>
-              <span>{text}</span>
+              <span>{fitMark(text, width)}</span>
             </li>
           );
         })}

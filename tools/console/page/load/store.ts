@@ -36,7 +36,9 @@ export const shownInstances = computed(() => {
 });
 
 async function send<Result>(method: string, path: string, body?: Change): Promise<Result | undefined> {
-  problem.value = savedFile.value = undefined;
+  problem.value = undefined;
+  // An operator usually restores the shop before running the saved file, and then still needs its command.
+  if (method !== 'DELETE') savedFile.value = undefined;
   pendingCalls.value += 1;
   if (body?.load) pendingLoad.value = body.load;
   try {

@@ -178,14 +178,20 @@ export function describeCircumstances({ faults, load }: Conditions): string[] {
   ].filter((text) => typeof text === 'string');
 }
 
-/** Names the difference between two periods, for the mark on the time axis. */
-export function describeChange(before: Conditions | undefined, after: Conditions): string {
+/**
+ * Names the difference between two periods, for the mark on the time axis. The mark of a new fault begins with the
+ * setting that meets the fault, so that each strategy of a tour has its name.
+ */
+export function describeChange(before: Conditions | undefined, after: Conditions, all: Conditions[]): string {
   const list = (conditions: Conditions): string[] => [
     ...nameSetting(conditions, [before ?? after, after], texts()).split(' + '),
     ...describeCircumstances(conditions),
   ];
   const [old, next] = [before ? list(before) : [], list(after)];
   const added = next.filter((text) => text && !old.includes(text));
+  const hasNewFault = before !== undefined && after.faults.length > before.faults.length;
+  if (hasNewFault)
+    return [...new Set([nameSetting(after, all, texts()), ...added])].filter(Boolean).join(' · ');
   const removed = old.filter((text) => !next.includes(text));
   return (added.length > 0 ? added : removed.map((text) => `${texts().ended} ${text}`)).join(' · ');
 }

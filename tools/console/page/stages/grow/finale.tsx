@@ -10,14 +10,14 @@ import { texts as shopTexts } from '../../shop/texts.js';
 const texts = translations(
   {
     heading: 'One shop, ten architectures',
-    orders: 'confirmed orders since stage 1',
-    failures: 'failed requests since stage 4',
+    orders: 'confirmed orders',
+    failures: 'failed requests at stage 4 or later',
     question: 'Did we lose money or stock on the way?',
   },
   {
     heading: '一家商店，十种架构',
-    orders: '阶段 1 以来确认的订单',
-    failures: '阶段 4 以来失败的请求',
+    orders: '已确认的订单',
+    failures: '阶段 4 及之后失败的请求',
     question: '这一路上有没有丢钱或丢库存？',
   },
 );

@@ -3,6 +3,9 @@ import {
   describeMachineOf,
   describeRounds,
   gridOf,
+  spread,
+  sumOf,
+  valuesOf,
   warnOfAnswers,
   type Columns,
   type Report,
@@ -56,6 +59,15 @@ export function commitReport(result: CommitBenchResult): Report {
   ];
 }
 
+/** A case that rejects many orders confirms the other orders in bursts, which a short round can miss. */
+function warnOfRejections(row: Row): string {
+  const all = sumOf(row.rounds.flatMap(({ statuses }) => Object.values(statuses)));
+  const rejected = sumOf(row.rounds.map(({ statuses }) => statuses[409] ?? 0));
+  if (rejected < 0.1 * all) return '';
+  const rates = spread(valuesOf(row.rounds, 'ordersPerSecond'));
+  return ` In the row "${nameOf(row)}", ${Math.round((100 * rejected) / all)} % of the orders were rejected. Its rate of ${rates} orders a second varies too much for a ratio to be precise.`;
+}
+
 export function commitTable(result: CommitBenchResult): Table {
   const { cases } = result;
   const dividedBySaga = (figures: CommitFigures, figure: 'ordersPerSecond' | 'p50Ms'): string => {
@@ -69,7 +81,8 @@ export function commitTable(result: CommitBenchResult): Table {
       'Orders for random products, and all for one product. Rate and latency are relative to the batched saga with random ' +
       'products and as many clients. The last three columns count for each order, with the minimum of the published ' +
       'protocol for a single order in brackets. Concurrent orders share writes and flushes. ' +
-      describeRounds(cases[0]?.rounds.length ?? 0, result),
+      describeRounds(cases[0]?.rounds.length ?? 0, result) +
+      rowsOf(result).map(warnOfRejections).join(''),
     ...gridOf(rowsOf(result), {
       ...caseColumns,
       'rate ÷ saga': (one) => dividedBySaga(one, 'ordersPerSecond'),

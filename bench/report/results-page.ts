@@ -47,7 +47,7 @@ export function readSections(): Section[] {
       stallTable(result, versionOf(result.machine)),
     ),
     benchSection('Background work', 'quiet', (result: QuietResult) =>
-      quietTable(result, versionOf(result.machine)),
+      omitCpuTimes(quietTable(result, versionOf(result.machine))),
     ),
     benchSection('Database failover with Patroni', 'failover', failoverTable),
     benchSection('Store beside etcd', 'store', storeTable),
@@ -68,6 +68,14 @@ const competingColumns: Readonly<Record<string, readonly string[]>> = {
   Overload: ['order throughput, per second'],
 };
 
+/** Only the table Idle shop says how much CPU time an idle shop needs. This table keeps its ratio. */
+function omitCpuTimes(table: Table): Table {
+  const rows = table.rows.map((cells) =>
+    cells[0]?.startsWith('CPU') ? ['CPU time of all processes', '', '', cells.at(-1) ?? ''] : cells,
+  );
+  return { ...table, rows };
+}
+
 function omitCompetingColumns(section: Section): Section {
   const { title, measured } = section;
   if (measured === undefined) return section;
@@ -79,11 +87,8 @@ function omitCompetingColumns(section: Section): Section {
   };
 }
 
-/** A result file has only the measured commit. This table gives the version of each commit that the page has to name. */
-const versionOfCommit: Readonly<Record<string, string>> = { b0032e64: '0.6.0, before its release' };
-
-const versionOf = ({ commit, date }: Machine): string =>
-  versionOfCommit[commit] ?? `the code of ${date.slice(0, 10)}`;
+/** A result file has no version, so the page names the measured code by its date. */
+const versionOf = ({ date }: Machine): string => `the code of ${date.slice(0, 10)}`;
 
 function benchSection<Result extends { readonly machine: Machine }>(
   title: string,

@@ -73,6 +73,8 @@ async function runCommands(commands: readonly string[], folder: string, tool: To
     assert.ok(!lacksLimit, 'the first command must create a node whose memory can be limited');
     if (lesson !== undefined) assert.match(output, lesson.output, `${command}\n${output}`);
     process.stdout.write(`  ${secondsSince(startedAtMs)} s: ${command}\n`);
+    // The README quotes the report of this release.
+    if (command.includes('wrong.yaml')) process.stdout.write(`${output.replaceAll(/^/gm, '    ')}\n`);
   }
   assert.deepEqual(open, [], 'the tutorial has no command for these lessons');
 }

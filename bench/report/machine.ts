@@ -3,6 +3,7 @@ import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 import { join } from 'node:path';
 
 import { listPostgres } from '#bootstrap/find-postgres.mjs';
+import { readVersion } from '#bootstrap/folders.mjs';
 import { findServer } from '#launcher/find-server.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
@@ -10,6 +11,8 @@ import { repositoryRoot } from '#launcher/repository.js';
 export interface Machine {
   readonly date: string;
   readonly commit: string;
+  /** The version of Tristate that was measured. Absent in older result files. */
+  readonly version?: string;
   readonly cpu: string;
   readonly cores: number;
   readonly memoryGiB: number;
@@ -26,6 +29,7 @@ export function describeMachine(tools: Readonly<Record<string, string>>): Machin
   return {
     date: new Date().toISOString(),
     commit: commit(),
+    version: readVersion(),
     cpu: first?.model.trim() ?? 'unknown',
     cores: cpus().length,
     memoryGiB: Math.round((totalmem() / 2 ** 30) * 10) / 10,

@@ -87,8 +87,7 @@ function omitCompetingColumns(section: Section): Section {
   };
 }
 
-/** A result file has no version, so the page names the measured code by its date. */
-const versionOf = ({ date }: Machine): string => `the code of ${date.slice(0, 10)}`;
+const versionOf = ({ version, date }: Machine): string => version ?? `the code of ${date.slice(0, 10)}`;
 
 function benchSection<Result extends { readonly machine: Machine }>(
   title: string,

@@ -2,5 +2,5 @@
 import { runTool } from './run-tool.mjs';
 
 await runTool('tests/crash/main.js', {
-  usesParts: (args) => !args.includes('--help') && !args.includes('--list'),
+  usesParts: (args) => !['--help', '--list', '--judge'].some((flag) => args.includes(flag)),
 });

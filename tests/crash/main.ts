@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { jsonOption, printJson } from '#cli/options.js';
@@ -19,6 +19,7 @@ import {
   type ProvenProtocol,
 } from './cases.js';
 import { runCase, type CaseReport } from './run-case.js';
+import { checkHistories, judgeSavedHistory } from './histories/command.js';
 import { customerCount, Kills, type KillReport } from './kills/run-kills.js';
 import { openShop } from './running-shop.js';
 
@@ -29,6 +30,10 @@ interface CrashOptions {
   readonly point?: string;
   readonly transport: 'grpc' | 'rpc';
   readonly transfers?: true;
+  readonly histories?: true;
+  readonly minutes: number;
+  readonly seed: number;
+  readonly judge?: string;
   readonly list?: true;
   readonly json?: true;
 }
@@ -56,6 +61,14 @@ export async function main(args: readonly string[]): Promise<void> {
     )
     .addOption(new Option('--transfers', 'transfers between accounts instead of orders').conflicts('kill'))
     .option('--kill [names]', 'kill -9 every process in turn instead (or these), while 64 customers order')
+    .addOption(
+      new Option('--histories', 'combine random faults instead, and judge every answer that customers get').conflicts(
+        ['kill', 'transfers', 'list', 'point', 'protocol', 'action', 'transport'],
+      ),
+    )
+    .option('--minutes <number>', 'how long --histories runs', readCount, 10)
+    .option('--seed <number>', 'the first seed of --histories; each seed has its own shop and faults', readCount, 1)
+    .option('--judge <file>', 'judge a saved history again, and start no shop')
     .addOption(new Option('--list', 'print the cases and run nothing'))
     .addOption(jsonOption())
     .showHelpAfterError('(add --help for what there is)')
@@ -66,6 +79,8 @@ export async function main(args: readonly string[]): Promise<void> {
 
 async function run(options: CrashOptions): Promise<void> {
   const { kill, protocol, action, point, transport, transfers, list, json } = options;
+  if (options.judge !== undefined) return judgeSavedHistory(options.judge);
+  if (options.histories) return checkHistories(options.minutes, options.seed, json === true);
   if (kill !== undefined) return killProcesses(options);
   const ofOrders = protocol.flatMap((name) => casesOf(name, action));
   const cases = (transfers ? withTransfers(ofOrders) : ofOrders).filter(
@@ -173,6 +188,11 @@ function render(reports: readonly CaseReport[]): string {
 
 function readProtocols(text: string): readonly ProvenProtocol[] {
   return text === 'all' ? provenProtocols : listOf(provenProtocols)(text);
+}
+
+function readCount(text: string): number {
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('It must be a whole number from 1.');
+  return Number(text);
 }
 
 function readActions(text: string): readonly CrashAction[] {

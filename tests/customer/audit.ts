@@ -1,6 +1,5 @@
-import { transferSchema } from '../e2e/send-transfer.js';
-import { accountSchema, orderSchema, productSchema } from '../e2e/shop-client.js';
-import { describeReply, strong, type Connection } from './connection.js';
+import assert from 'node:assert/strict';
+import { describeReply, strong, type Connection, type Reply } from './connection.js';
 import { statusOfPost, type Account, type Deal } from './deal.js';
 
 /** The customer's own records ("books"), which an audit compares with the shop. A deal is an order or a transfer. */
@@ -82,20 +81,20 @@ class Auditor {
       this.found.lost.push(`${deal.toString()} was ${status}, and is ${describeReply(reply)}`);
       return;
     }
-    const shown = ('items' in body ? orderSchema : transferSchema).parse(reply.body);
-    if (shown.status !== status)
-      this.found.changed.push(`${deal.toString()} was ${status}, and is ${shown.status}`);
+    const shown = String(reply.body['status']);
+    if (shown !== status)
+      this.found.changed.push(`${deal.toString()} was ${status}, and is ${shown}`);
     if ('items' in body) add(this.storedOrders, payer.id, 1);
-    if (shown.status === 'CONFIRMED') this.book(deal, reply.body);
+    if (shown === 'CONFIRMED') this.book(deal, reply.body);
     if (this.onlyReads || this.lostAccounts.has(payer)) return;
     const again = await deal.post('insist');
     if (again.location !== path)
       this.found.doubled.push(
         `a retry of ${deal.toString()} gives ${describeReply(again)} ${again.location}`,
       );
-    else if (statusOfPost(again) !== shown.status)
+    else if (statusOfPost(again) !== shown)
       this.found.changed.push(
-        `${deal.toString()} is ${shown.status}, and a retry gives ${describeReply(again)}`,
+        `${deal.toString()} is ${shown}, and a retry gives ${describeReply(again)}`,
       );
   }
 
@@ -137,15 +136,17 @@ export async function readAccount(
 ): Promise<Account['opening']> {
   const account = await connection.insist({ path: `/api/accounts/${id}`, headers });
   const orders = await connection.insist({ path: '/api/orders?pageSize=1', headers });
-  return {
-    balanceMinor: accountSchema.parse(account.body).balanceMinor,
-    orders: Number(orders.body['total']),
-  };
+  return { balanceMinor: numberIn(account, 'balanceMinor'), orders: numberIn(orders, 'total') };
 }
 
 export async function readStock(visitor: Connection, sku: string): Promise<number> {
-  const { body } = await visitor.insist({ path: `/api/products/${sku}`, headers: strong });
-  return productSchema.parse(body).available;
+  return numberIn(await visitor.insist({ path: `/api/products/${sku}`, headers: strong }), 'available');
+}
+
+function numberIn(reply: Reply, field: string): number {
+  const value = reply.body[field];
+  assert.ok(typeof value === 'number', `The response ${describeReply(reply)} has no ${field}`);
+  return value;
 }
 
 /** Runs `work` for a bounded number of items at a time. */

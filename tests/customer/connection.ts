@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SessionClient } from '#client/session-client.js';
+import type { Exchange, History, Json } from './history.js';
 
 /** An HTTP response. If no response arrived, `status` is 0 and `code` contains the reason. */
 export interface Reply {
@@ -10,7 +10,7 @@ export interface Reply {
   readonly location: string | undefined;
   /** The name of the instance that has answered. */
   readonly servedBy?: string | undefined;
-  readonly body: Readonly<Record<string, unknown>>;
+  readonly body: Json;
 }
 
 export interface Request {
@@ -32,17 +32,32 @@ export interface ConnectionOptions {
 export const strong = { 'x-consistency': 'strong' };
 const minPauseMs = 50;
 const maxPauseMs = 400;
+/** The shop accepts no more session tokens in one request. */
+const maxSessionTokens = 32;
 
-/** One user's HTTP connection to the shop. It calls `url` before each request, because the shop's URL may change. */
+/**
+ * One user's HTTP connection to the shop. It follows the client's rule of docs/reference/errors.md, and uses none of the
+ * shop's code. It calls `url` before each request, because the shop's URL may change.
+ */
 export class Connection {
   readonly credentials = { owner: `customer-${randomUUID().slice(0, 13)}`, password: randomUUID() };
   token: string | undefined;
-  private session: SessionClient | undefined;
+  /** Undefined before the login. */
+  accountId: string | undefined;
+  /** Requests that overlap return one token each, and the next request sends all of them. */
+  private session = { sinceMs: performance.now(), tokens: [] as string[] };
 
+  /** @param history receives each request with its response */
   constructor(
     private readonly url: () => string,
     private readonly options: ConnectionOptions,
+    private readonly history?: History,
   ) {}
+
+  /** Forgets the session tokens, so that the next request begins a new session. */
+  dropSession(): void {
+    this.session = { sinceMs: performance.now(), tokens: [] };
+  }
 
   /** Makes one attempt, and never throws. Logs in again if the token has expired. */
   async send(request: Request): Promise<Reply> {
@@ -64,7 +79,10 @@ export class Connection {
 
   private async tryLogIn(): Promise<Reply> {
     const reply = await this.sendOnce({ path: '/api/tokens', body: this.credentials, headers: strong });
-    if (typeof reply.body['token'] === 'string') this.token = reply.body['token'];
+    if (typeof reply.body['token'] !== 'string') return reply;
+    this.token = reply.body['token'];
+    const claims = Buffer.from(this.token.split('.')[1] ?? '', 'base64url').toString();
+    this.accountId = (JSON.parse(claims) as { sub: string }).sub;
     return reply;
   }
 
@@ -80,40 +98,80 @@ export class Connection {
   }
 
   private async sendOnce(request: Request): Promise<Reply> {
-    try {
-      const { status, headers, text } = await this.exchange(request);
-      const body = (text.startsWith('{') ? JSON.parse(text) : {}) as Reply['body'];
-      const code = typeof body['code'] === 'string' ? body['code'] : undefined;
-      const servedBy = headers.get('x-served-by') ?? undefined;
-      return { status, code, location: headers.get('location') ?? undefined, servedBy, body };
-    } catch (error) {
-      return { status: 0, code: String((error as Error).cause ?? error), location: undefined, body: {} };
-    }
+    const { session } = this;
+    const sent = session.tokens.slice(0, maxSessionTokens);
+    // Tokens beyond the limit wait for a later request, so this request has only a part of the session.
+    const sentToken = sent.length > 0 && sent.length === session.tokens.length;
+    const startedAtMs = performance.now();
+    const { reply, headers } = await this.fetchReply(request, sent);
+    const token = this.options.usesSession ? headers.get('x-session') : null;
+    if (token !== null) session.tokens = [...session.tokens.filter((known) => !sent.includes(known)), token];
+    if (reply.code === 'session-lost' && session === this.session) this.dropSession();
+    const { body: answer, ...ending } = reply;
+    this.history?.exchanges.push({
+      customer: this.credentials.owner,
+      accountId: this.accountId,
+      sessionSinceMs: session.sinceMs,
+      sentToken,
+      gotToken: token !== null,
+      ...describeRequest(request),
+      startedAtMs,
+      endedAtMs: performance.now(),
+      ...ending,
+      readFrom: headers.get('x-read-from') ?? undefined,
+      lagMs: headers.has('x-replica-lag-ms') ? Number(headers.get('x-replica-lag-ms')) : undefined,
+      answer: withoutSecrets(answer),
+    });
+    return reply;
   }
 
-  private async exchange(request: Request): Promise<{ status: number; headers: Headers; text: string }> {
+  private async fetchReply(
+    request: Request,
+    sessionTokens: readonly string[],
+  ): Promise<{ reply: Reply; headers: Headers }> {
     const { path, body } = request;
-    const [url, timeoutMs] = [this.url(), this.options.answerTimeoutMs];
-    const method = body === undefined ? 'GET' : 'POST';
-    const headers = {
-      ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }),
-      ...(body !== undefined && { 'content-type': 'application/json' }),
-      ...request.headers,
-    };
-    if (this.options.usesSession) {
-      if (this.session?.url !== url) this.session = new SessionClient(url);
-      return this.session.send({ method, path, body, headers, timeoutMs });
+    try {
+      const response = await fetch(this.url() + path, {
+        method: body === undefined ? 'GET' : 'POST',
+        headers: {
+          ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }),
+          ...(body !== undefined && { 'content-type': 'application/json' }),
+          ...(sessionTokens.length > 0 && { 'x-session': sessionTokens.join(', ') }),
+          ...request.headers,
+        },
+        ...(body !== undefined && { body: JSON.stringify(body) }),
+        signal: AbortSignal.timeout(this.options.answerTimeoutMs),
+      });
+      const { status, headers } = response;
+      const text = await response.text();
+      const answer = (text.startsWith('{') ? JSON.parse(text) : {}) as Json;
+      const code = typeof answer['code'] === 'string' ? answer['code'] : undefined;
+      const location = headers.get('location') ?? undefined;
+      const servedBy = headers.get('x-served-by') ?? undefined;
+      return { reply: { status, code, location, servedBy, body: answer }, headers };
+    } catch (error) {
+      const code = String((error as Error).cause ?? error);
+      return { reply: { status: 0, code, location: undefined, body: {} }, headers: new Headers() };
     }
-    // Use plain `fetch`: the product's client resends after a broken connection, which would hide that failure from the
-    // test.
-    const response = await fetch(url + path, {
-      method,
-      headers,
-      ...(body !== undefined && { body: JSON.stringify(body) }),
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    return { status: response.status, headers: response.headers, text: await response.text() };
   }
+}
+
+function describeRequest({
+  path,
+  body,
+  headers,
+}: Request): Pick<Exchange, 'method' | 'path' | 'key' | 'consistency' | 'body'> {
+  return {
+    method: body === undefined ? 'GET' : 'POST',
+    path,
+    key: headers?.['idempotency-key'],
+    consistency: headers?.['x-consistency'],
+    body: body && withoutSecrets(body as Json),
+  };
+}
+
+function withoutSecrets({ password: _password, token: _token, ...rest }: Json): Json {
+  return rest;
 }
 
 /** True if the outcome of the request is unknown, or if the shop has turned the request away for the moment. */

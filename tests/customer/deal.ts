@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { asksForRetry, describeReply, type Connection, type Reply } from './connection.js';
+import { describeReply, type Connection, type Reply } from './connection.js';
 
 export interface Account {
   readonly id: string;
@@ -23,7 +23,7 @@ export interface TransferBody {
  * - UNKNOWN: no response has returned the id of the order or transfer yet, so the shop may or may not have stored it.
  * - PENDING: the shop has returned the id, but no outcome yet.
  * - CONFIRMED, REJECTED: the shop has acknowledged this outcome.
- * - REFUSED: the shop has refused the request permanently, and has stored nothing.
+ * - REFUSED: the shop has answered with 409 or 422, and has stored nothing.
  */
 export type DealStatus = 'UNKNOWN' | 'PENDING' | 'CONFIRMED' | 'REJECTED' | 'REFUSED';
 
@@ -37,6 +37,8 @@ export class Deal {
   status: DealStatus = 'UNKNOWN';
   /** The URL path of the order or transfer, from the Location header. */
   path: string | undefined;
+  /** True while the latest response to a POST is a 202. The client's rule allows polling only then. */
+  mayPoll = false;
   readonly startedAtMs = performance.now();
   /** When the outcome became known. */
   endedAtMs = Number.NaN;
@@ -73,7 +75,8 @@ export class Deal {
   async attempt(): Promise<this> {
     const reply = await this.post('send');
     this.answers.push(reply);
-    if (asksForRetry(reply)) return this;
+    this.mayPoll = reply.status === 202;
+    if (reply.status !== 202 && !endsDeal(reply)) return this;
     this.path = reply.location ?? this.path;
     this.moveTo(statusOfPost(reply));
     return this;
@@ -83,6 +86,8 @@ export class Deal {
   async poll(headers: Readonly<Record<string, string>>): Promise<void> {
     const reply = await this.payer.connection.send({ path: this.path ?? '', headers });
     this.answers.push(reply);
+    // A failover has lost the deal, or a replica does not have it yet. In both cases, a retry is safe.
+    if (reply.status === 404) this.mayPoll = false;
     const { status } = reply.body;
     if (status === 'CONFIRMED' || status === 'REJECTED') this.moveTo(status);
   }
@@ -98,7 +103,12 @@ export class Deal {
   }
 }
 
-/** Returns the deal status for a response to a POST. The response must not be one that asks for a retry. */
+/** The client's rule: only these responses to a POST end a deal. After every other response, the key is used again. */
+export function endsDeal({ status }: Pick<Reply, 'status'>): boolean {
+  return status === 201 || status === 409 || status === 422;
+}
+
+/** Returns the deal status for a response to a POST that is a 202, or that ends the deal. */
 export function statusOfPost({ status, code, location }: Reply): DealStatus {
   if (status === 202) return location === undefined ? 'UNKNOWN' : 'PENDING';
   if (location === undefined || code === 'idempotency-key-reused') return 'REFUSED';

@@ -35,9 +35,14 @@ export interface Plan extends ConnectionOptions {
   readonly checksStock: boolean;
   /**
    * What the customer does after a 202. `poll` only reads the status, which proves that the shop finishes the order or
-   * transfer by itself. `resend` repeats the POST, which tests how the shop handles a retry.
+   * transfer by itself. `resend` repeats the POST, which tests how the shop handles a retry. `both`
+   * alternates between the two.
    */
-  readonly whilePending: 'poll' | 'resend';
+  readonly whilePending: 'poll' | 'resend' | 'both';
+  /** If true, each response about an order or a transfer is followed by the reads of read-effects.ts. */
+  readonly readsEffects: boolean;
+  /** If true, `readsEffects` includes the shipment of each order. The shop must run examples/shipping. */
+  readonly readsShipments: boolean;
   /**
    * If true, the audit accepts that acknowledged writes are lost or changed, as can happen with asynchronous replicas.
    * Balances and stock must still match the confirmed orders and transfers.
@@ -54,11 +59,20 @@ export const defaultPlan: Plan = {
   soldOut: undefined,
   checksStock: true,
   whilePending: 'poll',
+  readsEffects: false,
+  readsShipments: false,
   allowsLosses: false,
   usesSession: false,
   answerTimeoutMs: 20_000,
   deadlineMs: 120_000,
 };
+
+/** The client that the manual describes. Its history gives the checker the most to judge. */
+export const watchful = {
+  usesSession: true,
+  whilePending: 'both',
+  readsEffects: true,
+} as const satisfies Partial<Plan>;
 
 export function richAccounts(count: number): number[] {
   return Array.from({ length: count }, () => richMinor);

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import { productPageSchema } from '../e2e/shop-client.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { audit, correctBooks, forEachInParallel, readAccount, readStock, type Audit } from './audit.js';
 import { asksForRetry, Connection, describeReply, pausesUntil, strong, type Reply } from './connection.js';
 import { Deal, type Account, type OrderBody, type TransferBody } from './deal.js';
+import type { History } from './history.js';
 import { defaultPlan, planOrder, planTransfer, richMinor, type Plan } from './plan.js';
+import { readEffects } from './read-effects.js';
 
 export interface StreamOptions {
   /**
@@ -33,13 +34,14 @@ const plentyInStock = 10_000;
 /**
  * The customer of all tests that inject faults into a shop. It places orders and transfers ("deals") from one or more
  * accounts, retries with the same idempotency key if an outcome is unknown, and records every response. `audit`
- * compares these records ("books") with the shop.
+ * compares these records ("books") with the shop at the end, and `checkHistory` judges every single response.
  *
  * The customer uses only the public HTTP API, so it also works with earlier releases, and does not depend on `verify`.
  */
 export class TestCustomer {
   readonly accounts: Account[] = [];
   deals: Deal[] = [];
+  readonly history: History = { exchanges: [], events: [] };
   /**
    * Statistics on the first attempt of each request in a stream: the number of requests, every response other than 200
    * and 201, and the highest latency.
@@ -50,7 +52,7 @@ export class TestCustomer {
    * order or transfer which the shop had already confirmed to the same session.
    */
   readonly wrongReads: string[] = [];
-  private readonly visitor: Connection;
+  readonly visitor: Connection;
   private readonly openingStock = new Map<string, number>();
   private readonly turns = new Map<Account, number>();
   private stream: { readonly stopping: AbortController; readonly ended: Promise<unknown> } | undefined;
@@ -59,7 +61,7 @@ export class TestCustomer {
     private readonly url: () => string,
     private plan: Plan,
   ) {
-    this.visitor = new Connection(url, plan);
+    this.visitor = new Connection(url, plan, this.history);
   }
 
   /** Registers the accounts of the plan. Pass a function if the shop's URL may change. */
@@ -96,7 +98,7 @@ export class TestCustomer {
    * lost.
    */
   async register(openingBalanceMinor = richMinor): Promise<Account> {
-    const connection = new Connection(this.url, this.plan);
+    const connection = new Connection(this.url, this.plan, this.history);
     const body = { ...connection.credentials, openingBalanceMinor };
     const reply = await connection.insist({ path: '/api/accounts', body });
     assert.ok(reply.status === 201 || reply.code === 'owner-taken', `a new account: ${describeReply(reply)}`);
@@ -104,8 +106,7 @@ export class TestCustomer {
       assert.ok(this.plan.allowsLosses, `${body.owner} got ${describeReply(reply)}, and cannot log in`);
       return this.register(openingBalanceMinor);
     }
-    const claims = Buffer.from(connection.token?.split('.')[1] ?? '', 'base64url').toString();
-    const { sub: id } = JSON.parse(claims) as { sub: string };
+    const id = connection.accountId ?? '';
     const account = { id, connection, opening: { balanceMinor: openingBalanceMinor, orders: 0 } };
     this.accounts.push(account);
     return account;
@@ -142,9 +143,14 @@ export class TestCustomer {
           await deal.attempt();
         }
         onPlaced(++placed);
+        await this.readEffects(deal);
       }
     };
     await Promise.all(this.accounts.map(worker));
+  }
+
+  readEffects(deal: Deal): Promise<void> {
+    return readEffects(deal, this.plan);
   }
 
   /** Starts a stream, which places the orders and transfers of the plan in the background until `stop` is called. */
@@ -217,12 +223,12 @@ export class TestCustomer {
     deadlineMs = performance.now() + this.plan.deadlineMs,
     stopped?: AbortSignal,
   ): Promise<Deal> {
-    const { whilePending, allowsLosses } = this.plan;
+    const { whilePending } = this.plan;
     const pauses = pausesUntil(deadlineMs);
     while (deal.isOpen && stopped?.aborted !== true) {
-      const isGone = allowsLosses && deal.answer?.status === 404;
-      const polls = deal.status === 'PENDING' && whilePending === 'poll' && !isGone;
-      await (polls ? deal.poll(this.plan.usesSession ? {} : strong) : deal.attempt());
+      const prefersPoll = whilePending === 'both' ? deal.answers.length % 4 !== 0 : whilePending === 'poll';
+      await (prefersPoll && deal.mayPoll ? deal.poll(this.plan.usesSession ? {} : strong) : deal.attempt());
+      await this.readEffects(deal);
       if (!deal.isOpen) break;
       const pause = pauses.next();
       if (pause.done === true) throw new Error(`The ${deal.toString()} has no outcome in time`);
@@ -273,6 +279,7 @@ export class TestCustomer {
   ): Promise<void> {
     this.plan = { ...this.plan, ...changes };
     this.deals = [];
+    this.history.exchanges.length = this.history.events.length = 0;
     await forEachInParallel(this.accounts, async (account) => {
       account.opening = await readAccount(account, strong);
     });
@@ -291,10 +298,8 @@ export class TestCustomer {
     let { skus } = this.plan;
     if (skus.length === 0) {
       const { body } = await this.visitor.insist({ path: '/api/products?pageSize=100' });
-      const plentiful = productPageSchema
-        .parse(body)
-        .items.filter(({ available }) => available >= plentyInStock);
-      skus = plentiful.map(({ sku }) => sku);
+      const products = body['items'] as { sku: string; available: number }[];
+      skus = products.filter(({ available }) => available >= plentyInStock).map(({ sku }) => sku);
     }
     skus = skus.slice(0, this.accounts.length + this.plan.itemsPerOrder - 1);
     this.plan = { ...this.plan, skus };
@@ -363,6 +368,7 @@ export class TestCustomer {
   ): Promise<Deal> {
     const deal = await this.planNext(payerIndex).attempt();
     this.countFirstAttempt(deal.answer as Reply, deal.startedAtMs);
+    await this.readEffects(deal);
     return retries === false ? deal : this.finish(deal, undefined, stopped);
   }
 

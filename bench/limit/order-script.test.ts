@@ -19,33 +19,36 @@ test('a saga has six statements, each in its own transaction', async () => {
 
 test('2PC prepares three branches, logs the decision, and commits them', async () => {
   expect(await stepsOf('2pc')).toEqual([
-    'order-insert',
+    'order-insert-annotated',
     ...branches.flatMap((name) => ['BEGIN', name, 'PREPARE TRANSACTION']),
     'log-write',
     ...['COMMIT PREPARED', 'COMMIT PREPARED', 'COMMIT PREPARED'],
     'log-write',
+    'order-acknowledge',
   ]);
 });
 
 test('TCC tries three branches, logs the decision, and confirms them', async () => {
   expect(await stepsOf('tcc')).toEqual([
-    'order-insert',
+    'order-insert-annotated',
     ...['inventory-put-aside', 'account-hold', 'order-status'],
     'log-write',
     ...['inventory-confirm', 'account-confirm', 'order-confirm'],
     'log-write',
+    'order-acknowledge',
   ]);
 });
 
 test('3PC marks three prepared branches as pre-committed before it commits them', async () => {
   expect(await stepsOf('3pc')).toEqual([
-    'order-insert',
+    'order-insert-annotated',
     'log-write',
     ...branches.flatMap((name) => ['BEGIN', name, 'PREPARE TRANSACTION']),
     'log-write',
     ...['inventory-mark', 'account-mark', 'orders-mark'],
     ...['COMMIT PREPARED', 'COMMIT PREPARED', 'COMMIT PREPARED'],
     'log-write',
+    'order-acknowledge',
   ]);
 });
 

@@ -74,21 +74,23 @@ const bodies: Record<OrderCase, (order: OrderStatements) => Promise<Step[]>> = {
     await log('end'),
   ],
   // An unforced begin record joins the write of the commit record.
-  tcc: async ({ insert, branches, log }) => [
+  tcc: async ({ insert, branches, log, acknowledge }) => [
     insert,
     ...branches.map((branch) => branch.try),
     await log('begin', 'commit'),
     ...branches.map(({ confirm }) => confirm),
     await log('end'),
+    acknowledge,
   ],
-  '2pc': async ({ insert, branches, log }) => [
+  '2pc': async ({ insert, branches, log, acknowledge }) => [
     insert,
     ...branches.flatMap(({ apply }, branch) => prepared(apply, nameOf(branch))),
     await log('begin', 'commit'),
     ...branches.map((_, branch) => `COMMIT PREPARED '${nameOf(branch)}';`),
     await log('end'),
+    acknowledge,
   ],
-  '3pc': async ({ insert, branches, log }) => [
+  '3pc': async ({ insert, branches, log, acknowledge }) => [
     insert,
     await log('begin'),
     ...branches.flatMap(({ apply }, branch) => prepared(apply, threePhaseName({ gid, branch }))),
@@ -96,6 +98,7 @@ const bodies: Record<OrderCase, (order: OrderStatements) => Promise<Step[]>> = {
     ...branches.map(({ preCommit }) => preCommit),
     ...branches.map((_, branch) => `COMMIT PREPARED '${threePhaseName({ gid, branch })}';`),
     await log('commit', 'end'),
+    acknowledge,
   ],
 };
 

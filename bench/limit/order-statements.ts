@@ -12,7 +12,7 @@ import { branchesOf } from '#services/order/domain/branches.js';
 import type { PricedOrder } from '#services/order/domain/order-execution.js';
 import { isCoordinated } from '#services/order/domain/orders.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
-import { insertOrder } from '#services/order/adapters/orders.js';
+import { acknowledgeOrders, insertOrder } from '#services/order/adapters/orders.js';
 import { RecordingSql, type RecordedStatement } from './recording-sql.js';
 
 /** Records of an order that does not diverge. */
@@ -29,6 +29,8 @@ export interface BranchStatements {
 /** All statements of a confirmed order, as the services send them. */
 export interface OrderStatements {
   readonly insert: RecordedStatement;
+  /** The last statement under TCC, 2PC and 3PC. */
+  readonly acknowledge: RecordedStatement;
   /** In the order of the saga. */
   readonly branches: readonly BranchStatements[];
   /** Records that the coordinator writes together. */
@@ -46,6 +48,7 @@ export async function recordOrder(order: PricedOrder): Promise<OrderStatements> 
   const transaction: Transaction = { gid: order.id, protocol, branches, correlationId: order.id };
   return {
     insert: await recordOne((sql) => insertOrder(sql, order)),
+    acknowledge: await recordOne((sql) => acknowledgeOrders(sql, [order])),
     branches: await Promise.all(
       handlers.map((handler, branch) =>
         recordBranch(handler, { gid: order.id, branch }, branches[branch]?.payload),

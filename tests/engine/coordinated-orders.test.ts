@@ -101,6 +101,31 @@ describe('one key pays at most once', () => {
   });
 });
 
+describe('an order whose own branch has committed before the account', () => {
+  it.each([
+    ['tcc', 'confirm'],
+    ['2pc', 'commit'],
+    ['3pc', 'do-commit'],
+  ] as const)('stays PENDING under %s until the account has committed too', async (protocol, phase) => {
+    const held = gates.hold(`account.${phase}.after-receive`);
+    gates.dropping.add(`account.${phase}.before-reply`);
+    const ownBranch = gates.hold(`order.${phase}.before-reply`);
+    const placed = shop.place(customer, sku, protocol, sameKey);
+    (await ownBranch).release();
+    const { order } = (await shop.orders.byKey(customer, 'K'))!;
+    const reads = [order, await shop.orders.byId(order.id), ...(await shop.orders.unfinished(0, 100))];
+    expect(reads.filter((read) => read?.id === order.id).map((read) => read?.status)).toEqual(
+      Array(3).fill('PENDING'),
+    );
+    expect((await books()).orders).toEqual(['PENDING']);
+    gates.dropping.clear();
+    (await held).release();
+    await placed;
+    expect(await shop.place(customer, sku, protocol, sameKey)).toBe('CONFIRMED');
+    expect(await books()).toEqual({ paid: 100, taken: 1, orders: ['CONFIRMED'] });
+  });
+});
+
 describe('a repair', () => {
   /** The account aborts alone while the others commit. Then the customer spends all the money. */
   async function divergeAndSpend(): Promise<string> {

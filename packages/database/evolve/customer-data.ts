@@ -5,13 +5,13 @@ import { findSmokeTestOrders, smokeTestAccounts } from './smoke-test-orders.js';
 
 /**
  * Matches the tables whose rows do not count as customer data: the processes fill them without any customer, or use
- * them only to detect repeated messages. `added_branches` is included because its rows only annotate orders, and the
+ * them only to detect repeated messages. `added_branches` and `unacknowledged` are included because their rows only annotate orders, and the
  * orders are checked separately. Also, release 0.4 left rows in `added_branches` when it deleted its smoke-test orders.
  *
  * A row in any other table counts as customer data, even if this release does not know the table.
  */
 const bookkeeping =
-  /\.(participant_term|retention|retained|closed_ids|fence|three_phase|set_aliases|set_decisions|leadership|added_branches)$/;
+  /\.(participant_term|retention|retained|closed_ids|fence|three_phase|set_aliases|set_decisions|leadership|added_branches|unacknowledged)$/;
 
 const descriptions: Readonly<Record<string, string>> = {
   'account.entries': 'payments',

@@ -70,7 +70,8 @@ const pending: Statement<{ id: string; lost: boolean }> = {
   name: 'order-pending',
   text: `
     SELECT id::text, created_at < now() - interval '30 seconds' AS lost FROM orders.orders
-    WHERE status = 'PENDING' ORDER BY id LIMIT ${maxPending}`,
+    WHERE id = ANY (ARRAY(SELECT id FROM orders.orders WHERE status = 'PENDING' UNION ALL TABLE orders.unacknowledged))
+    ORDER BY id LIMIT ${maxPending}`,
 };
 
 const confirmed: Statement<{ total: number }> = {

@@ -11,7 +11,7 @@ import { branchesOf } from '../domain/branches.js';
 import type { PricedOrder } from '../domain/order-execution.js';
 import { isCoordinated, type Order } from '../domain/orders.js';
 import { confirmOrder, lostOrderCode } from './confirm-order.js';
-import { insertOrders } from './orders.js';
+import { acknowledgeOrders, endsInParallel, insertOrders } from './orders.js';
 
 /** `late`: the deadline has passed, and the order was not stored. */
 export type NotStored = 'duplicate' | 'late';
@@ -32,6 +32,7 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   private readonly inserts: BatchQueue<Waiting, 'added' | NotStored>;
   /** An outage leaves many orders to resume at once, while the database has a backlog anyway. */
   private readonly confirmations: BatchQueue<BranchKey, Change>;
+  private readonly acknowledgements: BatchQueue<Order, Order | undefined>;
   /** The number of batches that have failed because the database was unavailable. */
   private unavailableBatches = 0;
 
@@ -48,6 +49,7 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
     };
     this.inserts = new BatchQueue((waiting) => this.insert(waiting, clock.nowMs()), options);
     this.confirmations = new BatchQueue((keys) => confirmOrder.confirm(database, keys), options);
+    this.acknowledgements = new BatchQueue((orders) => acknowledgeOrders(database, orders), options);
   }
 
   get usualInsertMs(): number {
@@ -83,6 +85,12 @@ export class OrderIntents implements Intents<PricedOrder, Order, NotStored> {
   }
 
   async end(order: Order, outcome: Outcome, isResumed: boolean): Promise<Order | undefined> {
+    const ended = await this.endOwnBranch(order, outcome, isResumed);
+    // The coordinator reports an outcome only after every branch has acknowledged it.
+    return endsInParallel(order) ? this.acknowledgements.add(order) : ended;
+  }
+
+  private async endOwnBranch(order: Order, outcome: Outcome, isResumed: boolean): Promise<Order | undefined> {
     const { database } = this;
     const ownBranch = (): BranchKey => ({ gid: order.id, branch: branchesOf(order).length - 1 });
     // A failover of this cluster alone, or a faulty release, may have lost the work of the own branch.

@@ -7,7 +7,8 @@ import { PostgresRecords } from '#transactions/retention/postgres-records.js';
 const unsettled = `
     SELECT id AS gid FROM orders.orders, asked
     WHERE id BETWEEN $1 AND $2
-      AND (status = 'PENDING' OR NOT (has_coordinator OR protocol IN ('local', 'best-effort')))`;
+      AND (status = 'PENDING' OR NOT (has_coordinator OR protocol IN ('local', 'best-effort'))
+        OR id IN (SELECT order_id FROM orders.unacknowledged))`;
 
 const readClock: Statement<{ now: Date }> = { name: 'orders-retention-clock', text: 'SELECT now()' };
 

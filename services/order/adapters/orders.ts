@@ -49,35 +49,56 @@ const insert: Statement<{ id: string }> = {
   hasWritten: anyRow,
 };
 
-/** $11 has the added branches by the id of their order. */
-const insertWithBranches: Statement<{ id: string }> = {
-  name: 'order-insert-with-branches',
+/**
+ * True if the order's own branch can end before the other branches of its transaction. In a saga, the own branch is the
+ * last to end.
+ */
+export function endsInParallel({ protocol }: Pick<Order, 'protocol'>): boolean {
+  return parallelProtocols.includes(protocol);
+}
+
+const parallelProtocols = Object.entries(commitProtocols).flatMap(([name, { voting }]) =>
+  voting ? name : [],
+);
+
+const markUnacknowledged = (orders: string): string => `
+    INSERT INTO orders.unacknowledged (order_id)
+    SELECT id FROM ${orders} WHERE total_minor IS NOT NULL AND protocol IN ('${parallelProtocols.join("', '")}')`;
+
+/** Also writes the rows that annotate the orders. $11 has the added branches by the id of their order. */
+const insertAnnotated: Statement<{ id: string }> = {
+  name: 'order-insert-annotated',
   text: `
-    WITH inserted AS (${insert.text}),
+    WITH inserted (id_text, id, protocol, total_minor) AS (${insert.text}, id, protocol, total_minor),
     noted AS (
       INSERT INTO orders.added_branches (order_id, actions)
-      SELECT id::uuid, value FROM inserted JOIN jsonb_each($11) ON key = id
-    )
-    SELECT id FROM inserted`,
+      SELECT id, value FROM inserted JOIN jsonb_each($11) ON key = id_text
+    ),
+    marked AS (${markUnacknowledged('inserted')})
+    SELECT id_text AS id FROM inserted`,
   hasWritten: anyRow,
 };
 
-const columns = `
-    id, account_id, request_hash, protocol, status, code, items, total_minor, created_at, xmin,
-    CASE status WHEN 'PENDING' THEN (SELECT actions FROM orders.added_branches WHERE order_id = id) END AS added_branches`;
+/** Each reported status comes from here: an order is PENDING until all branches of its transaction have ended. */
+const reportedOrders = `
+    SELECT id, account_id, request_hash, protocol, items, total_minor, created_at, orders.xmin,
+      CASE WHEN is_open THEN 'PENDING' ELSE status END AS status, CASE WHEN NOT is_open THEN code END AS code,
+      CASE WHEN is_open THEN (SELECT actions FROM orders.added_branches WHERE order_id = id) END AS added_branches
+    FROM orders.orders,
+      LATERAL (SELECT status = 'PENDING' OR (SELECT true FROM orders.unacknowledged WHERE order_id = id) IS TRUE AS is_open OFFSET 0) AS state`;
 const byKey: Statement<OrderRow> = {
   name: 'order-by-key',
-  text: `SELECT ${columns} FROM orders.orders WHERE account_id = $1 AND idempotency_key = $2`,
+  text: `${reportedOrders} WHERE account_id = $1 AND idempotency_key = $2`,
   writersOf: xminOfRows,
 };
 const byId: Statement<OrderRow> = {
   name: 'order-by-id',
-  text: `SELECT ${columns} FROM orders.orders WHERE id = $1`,
+  text: `${reportedOrders} WHERE id = $1`,
   writersOf: xminOfRows,
 };
 const ofAccount: Statement<OrderRow> = {
   name: 'orders-of-account',
-  text: `SELECT ${columns} FROM orders.orders WHERE account_id = $1 ORDER BY id DESC LIMIT $2 OFFSET $3`,
+  text: `${reportedOrders} WHERE account_id = $1 ORDER BY id DESC LIMIT $2 OFFSET $3`,
   writersOf: xminOfRows,
 };
 const countOfAccount: Statement<{ total: number }> = {
@@ -88,8 +109,11 @@ const countOfAccount: Statement<{ total: number }> = {
 const setPrices: Statement<never> = {
   name: 'order-set-prices',
   text: `
-    UPDATE orders.orders SET items = $2, total_minor = $3
-    WHERE id = $1 AND status = 'PENDING' AND total_minor IS NULL`,
+    WITH priced AS (
+      UPDATE orders.orders SET items = $2, total_minor = $3
+      WHERE id = $1 AND status = 'PENDING' AND total_minor IS NULL RETURNING id, protocol, total_minor
+    )
+    ${markUnacknowledged('priced')}`,
 };
 const reject: Statement<never> = {
   name: 'order-reject',
@@ -107,12 +131,40 @@ const unfinished: Statement<OrderRow> = {
   name: 'orders-unfinished',
   isBackground: true,
   text: `
-    SELECT ${columns} FROM orders.orders
-    WHERE status = 'PENDING' AND (protocol NOT IN (${neverResumed.join(', ')}, 'best-effort') OR total_minor IS NULL)
-      AND ${olderThan('created_at', `$1 * interval '1 millisecond'`)}
+    ${reportedOrders}
+    WHERE ${olderThan('created_at', `$1 * interval '1 millisecond'`)} AND id = ANY (ARRAY(
+      SELECT id FROM orders.orders
+      WHERE status = 'PENDING' AND (protocol NOT IN (${neverResumed.join(', ')}, 'best-effort') OR total_minor IS NULL)
+      UNION ALL SELECT order_id FROM orders.unacknowledged
+    ))
     ORDER BY id LIMIT $2`,
   writersOf: xminOfRows,
 };
+
+/** $1 ids. An order whose own branch has not ended stays unacknowledged. */
+const acknowledge: Statement<Pick<OrderRow, 'id' | 'status' | 'code'>> = {
+  name: 'order-acknowledge',
+  text: `
+    WITH asked AS (SELECT id, status, code FROM orders.orders WHERE id = ANY ($1::uuid[])),
+    acknowledged AS (
+      DELETE FROM orders.unacknowledged WHERE order_id = ANY (ARRAY(SELECT id FROM asked WHERE status <> 'PENDING'))
+    )
+    SELECT id::text, status, code FROM asked`,
+};
+
+/**
+ * Records that all branches of these orders have ended, and returns the orders with the status that every later read
+ * shows. The result is undefined for an order that no longer exists.
+ */
+export async function acknowledgeOrders(sql: Sql, orders: readonly Order[]): Promise<(Order | undefined)[]> {
+  const rows = new Map(
+    (await sql.run(acknowledge, [orders.map(({ id }) => id)])).map((row) => [row.id, row]),
+  );
+  return orders.map((order) => {
+    const row = rows.get(order.id);
+    return row && { ...order, status: row.status, ...(row.code !== null && { code: row.code }) };
+  });
+}
 
 /** Stores a batch of orders. An order whose idempotency key is already used does not affect the other orders. */
 export async function insertOrders(
@@ -122,8 +174,9 @@ export async function insertOrders(
   const branches = orders.flatMap(({ id, addedBranches }) =>
     addedBranches ? [[id, addedBranches] as const] : [],
   );
+  const isAnnotated = branches.length > 0 || orders.some(endsInParallel);
   const rows = await sql
-    .run(branches.length === 0 ? insert : insertWithBranches, [
+    .run(isAnnotated ? insertAnnotated : insert, [
       orders.map(({ id }) => id),
       orders.map(({ accountId }) => accountId),
       orders.map(({ idempotencyKey }) => idempotencyKey),
@@ -134,7 +187,7 @@ export async function insertOrders(
       orders.map(({ items }) => JSON.stringify(items)),
       orders.map(({ totalMinor }) => totalMinor),
       orders.map(({ createdAt }) => createdAt),
-      ...(branches.length === 0 ? [] : [JSON.stringify(Object.fromEntries(branches))]),
+      ...(isAnnotated ? [JSON.stringify(Object.fromEntries(branches))] : []),
     ])
     .catch(explainClosedId);
   const added = new Set(rows.map(({ id }) => id));

@@ -145,9 +145,19 @@ export class Invariants implements Watch {
     if (before !== undefined && before !== outcome && !this.isExcused(gid))
       return this.broken('an outcome stays', `order ${key} was answered ${before} and is ${outcome}`);
     this.answers.set(key, outcome);
-    const stored = this.statesOf(gid)[orderBranch];
-    if ((stored === 'applied') !== (outcome === 'committed') && !this.isExcused(gid))
-      this.broken('an outcome stays', `order ${gid} is answered ${outcome}, but its row is ${stored}`);
+    if (this.isExcused(gid)) return;
+    const states = this.statesOf(gid);
+    const stored = states[orderBranch];
+    if ((stored === 'applied') !== (outcome === 'committed'))
+      return this.broken('an outcome stays', `order ${gid} is answered ${outcome}, but its row is ${stored}`);
+    const isUnfinished = (state: BranchState): boolean =>
+      outcome === 'committed' ? state !== 'applied' : state === 'applied' || state === 'tried';
+    // The simulation itself rejects a withdrawn order, while its transaction is still running.
+    if (states.some(isUnfinished) && this.transactions[gid]?.isWithdrawn !== true)
+      this.broken(
+        'an answer waits for every branch',
+        `order ${gid} is answered ${outcome}, but ${states.join(', ')}`,
+      );
   }
 
   /** Otherwise the cancelled message would have an effect when it arrives late (suspension). */

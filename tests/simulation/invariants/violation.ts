@@ -13,6 +13,7 @@ export type Invariant =
   | 'only the leader decides'
   | 'an old term is refused'
   | 'a rejection has a reason'
+  | 'an answer waits for every branch'
   | 'an outcome stays'
   | 'a key pays once'
   | 'a promise of no effect is true'

@@ -1,6 +1,7 @@
 import { overloadedCode } from '#protocols/commit/messages.js';
 import { undoneCode } from '#transactions/participant/branch-message.js';
-import type { OrderStatus } from '#services/order/domain/orders.js';
+import { endsInParallel } from '#services/order/adapters/orders.js';
+import type { Order, OrderStatus } from '#services/order/domain/orders.js';
 import { gidOf, indexOfGid } from './orders-to-place.js';
 import { gidsOf, ParticipantDatabase } from './participant-database.js';
 import type { OpenWork } from './participant-rows.js';
@@ -16,15 +17,21 @@ interface OrderRow {
   total_minor: unknown;
 }
 
+/** The statements that show an unacknowledged order as PENDING. */
+const reportsStatus = ['order-by-key', 'order-by-id', 'orders-unfinished'];
+
 /** The table of orders, with the statements of the order service. A PENDING order is a branch without a fence. */
 export class OrderDatabase extends ParticipantDatabase {
   /** Called for each stored order, with its idempotency key. */
   whenAdded: (gid: number, key: string) => void = () => undefined;
   readonly rows = new Map<number, OrderRow>();
+  /** The table `unacknowledged`. */
+  private readonly unacknowledged = new Set<number>();
 
   override locksOf(statement: string, values: readonly unknown[]): number[] {
     switch (statement) {
       case 'order-insert':
+      case 'order-insert-annotated':
         // The unique index makes a retry wait for a transaction that changes the order with its key.
         return rowsOf(values).flatMap(([, account, key]) => this.withKey(account, key));
       case 'order-confirm':
@@ -60,8 +67,10 @@ export class OrderDatabase extends ParticipantDatabase {
     if (gids === undefined) return super.execute(statement, values);
     return gids.flatMap((gid) => {
       const row = this.rows.get(gid);
-      const code = this.fences.get(gid)?.code ?? null;
-      return row === undefined ? [] : [{ id: gidOf(gid), status: this.statusOf(gid), code, ...row }];
+      const isHidden = reportsStatus.includes(statement) && this.unacknowledged.has(gid);
+      const code = isHidden ? null : (this.fences.get(gid)?.code ?? null);
+      const status = isHidden ? 'PENDING' : this.statusOf(gid);
+      return row === undefined ? [] : [{ id: gidOf(gid), status, code, ...row }];
     });
   }
 
@@ -72,6 +81,7 @@ export class OrderDatabase extends ParticipantDatabase {
     const isUndone = this.fences.get(gid)?.code === undoneCode;
     switch (statement) {
       case 'order-insert':
+      case 'order-insert-annotated':
         return rowsOf(values).flatMap((row) => this.insert(row));
       case 'order-by-key':
         return this.withKey(first, second);
@@ -79,14 +89,18 @@ export class OrderDatabase extends ParticipantDatabase {
         return [gid];
       case 'order-status':
         return gidsOf(values);
+      case 'order-acknowledge':
+        for (const one of gidsOf(values)) if (!this.isPending(one)) this.unacknowledged.delete(one);
+        return gidsOf(values);
       case 'orders-unfinished':
         return this.unfinished(this.world.nowMs - (first as number));
       case 'order-set-prices':
-        if (this.isUnpriced(gid))
-          Object.assign(this.rows.get(gid) ?? {}, {
-            items: JSON.parse(second as string) as unknown,
-            total_minor: third,
-          });
+        if (!this.isUnpriced(gid)) return [];
+        Object.assign(this.rows.get(gid) ?? {}, {
+          items: JSON.parse(second as string) as unknown,
+          total_minor: third,
+        });
+        this.markUnacknowledged(gid);
         return [];
       case 'order-reject':
         return this.decideIf(this.isPending(gid), gid, second as string);
@@ -133,9 +147,15 @@ export class OrderDatabase extends ParticipantDatabase {
       total_minor: total,
       created_at: new Date(createdAt as string),
     });
+    this.markUnacknowledged(gid);
     this.whenAdded(gid, key as string);
     this.decideIf(status === 'REJECTED', gid, code as string);
     return [gid];
+  }
+
+  private markUnacknowledged(gid: number): void {
+    const { protocol, total_minor: totalMinor } = this.rows.get(gid)!;
+    if (totalMinor !== null && endsInParallel({ protocol } as Order)) this.unacknowledged.add(gid);
   }
 
   /** @param code of a rejection; null confirms the order */
@@ -154,7 +174,8 @@ export class OrderDatabase extends ParticipantDatabase {
 
   private unfinished(beforeMs: number): number[] {
     return [...this.rows].flatMap(([gid, { protocol, created_at: createdAt }]) => {
-      const isResumed = protocol === 'none' ? this.isUnpriced(gid) : this.isPending(gid);
+      const isResumed =
+        protocol === 'none' ? this.isUnpriced(gid) : this.isPending(gid) || this.unacknowledged.has(gid);
       return isResumed && createdAt.getTime() < beforeMs ? [gid] : [];
     });
   }

@@ -22,6 +22,8 @@ export interface Transaction {
   readonly protocol: CommitProtocolName;
   /** Amounts of each branch. The order's own branch has none. */
   readonly portions: readonly (readonly Portion[])[];
+  /** See `Wish`. */
+  readonly isWithdrawn?: boolean | undefined;
 }
 
 const uuidStart = '00000000-0000-7000-8000-';

@@ -136,7 +136,7 @@ export class Shop {
 
   private added(gid: number, key: number): void {
     const { protocol = 'none', portions = [], isWithdrawn } = this.plan.wishes[key] ?? {};
-    this.transactions[gid] = { gid, key, protocol, portions };
+    this.transactions[gid] = { gid, key, protocol, portions, isWithdrawn };
     this.invariants.orderPlaced(gid);
     this.world.logLine(`key ${key} is recorded as order ${gid}`);
     if (isWithdrawn === true) this.databases[orderBranch]?.execute('order-reject', [gidOf(gid), 'cancelled']);

@@ -167,8 +167,9 @@ function recover(state: SagaState, records: readonly LogRecord[]): Step<SagaStat
     return { state: next, effects: message(next) };
   }
   // The log does not contain the rejected step. All steps are cancelled in reverse order, which has no effect
-  // on steps that never ran.
-  const remaining = Array.from({ length: state.branchCount }, (_, i) => state.branchCount - 1 - i);
+  // on steps that never ran. The last step reports the outcome to the customer, so it is cancelled after the others.
+  const last = state.branchCount - 1;
+  const remaining = [...cancellationOrder(state.branchCount, last), last];
   const next: SagaState = { ...recovering, progress: { at: 'cancelling', remaining, code: abort.code } };
   return { state: next, effects: message(next) };
 }

@@ -140,8 +140,9 @@ export class PostgresProducts implements Products, PriceSource {
     );
   }
 
+  /** Reads the primary, because a missing price rejects an order, and a replica may lack a new product. */
   async quote(skus: readonly string[]): Promise<ReadonlyMap<string, number>> {
-    const rows = await this.reads.run(prices, [skus]);
+    const rows = await this.primary.run(prices, [skus]);
     return new Map(rows.map((row) => [row.sku, row.price_minor]));
   }
 }

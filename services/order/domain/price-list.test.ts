@@ -118,9 +118,24 @@ describe('the price list', () => {
     await expect(quote('MUG')).rejects.toThrow('a bug');
   });
 
-  it('evicts the oldest price above 10,000', async () => {
+  it('finds a product directly after it was added', async () => {
+    expect(await quote('NEW')).toEqual(new Map([['NEW', undefined]]));
+    prices.set('NEW', 5);
+    expect(await quote('NEW')).toEqual(new Map([['NEW', 5]]));
+  });
+
+  it('keeps a price that another order forgets during the call', async () => {
     await quote('MUG');
-    await quote(...Array.from({ length: 9_999 }, (_, i) => `FILL-${i}`));
+    const quoted = quote('MUG', 'LAMP');
+    list.forget(['MUG']);
+    expect(await quoted).toEqual(new Map([...prices].filter(([sku]) => sku === 'MUG' || sku === 'LAMP')));
+  });
+
+  it('evicts the oldest price above 10,000', async () => {
+    const fillers = Array.from({ length: 9_999 }, (_, i) => `FILL-${i}`);
+    for (const sku of fillers) prices.set(sku, 1);
+    await quote('MUG');
+    await quote(...fillers);
     await quote('LAMP');
     asked = [];
     await quote('FILL-0', 'LAMP');

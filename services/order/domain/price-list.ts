@@ -2,28 +2,26 @@ import type { PriceSource } from '#contract/inventory/price-source.js';
 import { Problem } from '#contract/errors/problem.js';
 
 interface KnownPrice {
-  /** Undefined: the product does not exist. */
-  readonly priceMinor: number | undefined;
+  readonly priceMinor: number;
   readonly atMs: number;
 }
 
 interface Refresh {
   readonly skus: readonly string[];
   readonly deadlineAtMs: number;
-  readonly done: Promise<void>;
+  readonly done: Promise<unknown>;
 }
 
 /** A changed price causes one rejected order. Then it is read again. */
 const freshMs = 30_000;
-/** Shorter, since a missing product may be added. */
-const absentFreshMs = 1_000;
 const maxPrices = 10_000;
 /** Inventory accepts no more in one call. */
 const maxAsked = 100;
 
 /**
  * Caches prices, so that an order needs no call for them. An old price does no harm: the order contains it,
- * and inventory rejects the order if the price has changed.
+ * and inventory rejects the order if the price has changed. The absence of a product is never cached, because
+ * nothing checks it again: an order for a new product would be rejected with `unknown-sku`.
  */
 export class PriceList {
   private readonly known = new Map<string, KnownPrice>();
@@ -49,19 +47,21 @@ export class PriceList {
     // order's deadline. If the refresh fails, this order makes its own call.
     if (refresh !== undefined && refresh.deadlineAtMs <= deadlineAtMs && skus.some(isRefreshed))
       await refresh.done.catch(() => undefined);
+    // Copy the prices now, because other orders may remove them from the cache during the call.
+    const prices = new Map(skus.map((sku) => [sku, this.known.get(sku)?.priceMinor]));
     const stale = skus.filter((sku) => !this.isFresh(sku));
-    if (stale.length > 0) {
-      try {
-        if (this.refresh === undefined && stale.some((sku) => this.known.has(sku)))
-          await this.startRefresh(this.withAging(stale), deadlineAtMs);
-        else await this.read(stale, deadlineAtMs);
-      } catch (error) {
-        if (!(error instanceof Problem) || error.code !== 'upstream-unavailable') throw error;
-        // An old price is still usable. The absence of a product may have changed.
-        if (stale.some((sku) => this.known.get(sku)?.priceMinor === undefined)) return 'unavailable';
-      }
+    if (stale.length === 0) return prices;
+    try {
+      const quoted = await (this.refresh === undefined && stale.some((sku) => this.known.has(sku))
+        ? this.startRefresh(this.withAging(stale), deadlineAtMs)
+        : this.read(stale, deadlineAtMs));
+      for (const sku of stale) prices.set(sku, quoted.get(sku));
+    } catch (error) {
+      if (!(error instanceof Problem) || error.code !== 'upstream-unavailable') throw error;
+      // An old price is still usable.
+      if (stale.some((sku) => prices.get(sku) === undefined)) return 'unavailable';
     }
-    return new Map(skus.map((sku) => [sku, this.known.get(sku)?.priceMinor]));
+    return prices;
   }
 
   /** Reads these prices again at their next use, after a rejection for an old price. */
@@ -69,7 +69,7 @@ export class PriceList {
     for (const sku of skus) this.known.delete(sku);
   }
 
-  private startRefresh(skus: readonly string[], deadlineAtMs: number): Promise<void> {
+  private startRefresh(skus: readonly string[], deadlineAtMs: number): Promise<ReadonlyMap<string, number>> {
     const done = this.read(skus, deadlineAtMs).finally(() => (this.refresh = undefined));
     this.refresh = { skus, deadlineAtMs, done };
     return done;
@@ -88,21 +88,22 @@ export class PriceList {
 
   private isFresh(sku: string): boolean {
     const price = this.known.get(sku);
-    if (price === undefined) return false;
-    return this.nowMs() - price.atMs < (price.priceMinor === undefined ? absentFreshMs : freshMs);
+    return price !== undefined && this.nowMs() - price.atMs < freshMs;
   }
 
-  private async read(asked: readonly string[], deadlineAtMs: number): Promise<void> {
+  private async read(asked: readonly string[], deadlineAtMs: number): Promise<ReadonlyMap<string, number>> {
     const quoted = await this.source.quote(asked, deadlineAtMs);
     const atMs = this.nowMs();
     for (const sku of asked) {
       this.known.delete(sku);
-      this.known.set(sku, { priceMinor: quoted.get(sku), atMs });
+      const priceMinor = quoted.get(sku);
+      if (priceMinor !== undefined) this.known.set(sku, { priceMinor, atMs });
     }
     // A Map lists its keys in the order of insertion, so the first are the oldest.
     for (const sku of this.known.keys()) {
       if (this.known.size <= maxPrices) break;
       this.known.delete(sku);
     }
+    return quoted;
   }
 }

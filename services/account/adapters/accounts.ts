@@ -61,11 +61,15 @@ export class PostgresAccounts implements Accounts {
     return toAccount(await this.reads.run(findById, [id]));
   }
 
-  /** For a login, stale data is sufficient. Without a primary, a replica answers. */
+  /**
+   * Without a primary, a replica answers a login. It may lack a new account, so only the primary can report that an
+   * owner does not exist.
+   */
   async byOwner(owner: string): Promise<Account | undefined> {
     const { members } = this.database;
     const [replica] = members.primaryName() === undefined ? members.replicas() : [];
-    return toAccount(await (replica ?? this.database).run(findByOwner, [owner]));
+    const fromReplica = replica && toAccount(await replica.run(findByOwner, [owner]));
+    return fromReplica ?? toAccount(await this.database.run(findByOwner, [owner]));
   }
 }
 

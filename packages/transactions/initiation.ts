@@ -42,7 +42,7 @@ async function openInitiator(parts: ProcessParts, schema: string): Promise<Exten
     throw new Error(`${service} begins transactions: add coordinator to services.${service}.calls`);
   const database = requireDatabase(parts.database);
   const base = await participation(parts);
-  const intents = new ServiceIntents(service, schema, database, reader?.own);
+  const intents = new ServiceIntents(service, schema, database, reader?.outcomes);
   const initiator = new Initiator<NewIntent, StoredIntent>(intents, {
     name: service,
     coordinator,

@@ -81,7 +81,7 @@ export const errorCodes = {
   'price-changed': {
     http: 409,
     grpc: 'ABORTED',
-    title: 'A price has changed since the order was placed: place it again',
+    title: 'The order has an outdated price: place it again',
   },
   'participant-unavailable': {
     http: 409,
@@ -157,7 +157,7 @@ export const errorCodes = {
   'session-lost': {
     http: 409,
     grpc: 'ABORTED',
-    title: 'A failover has lost a write of the session in X-Session: start a new one',
+    title: 'A failover may have lost a write of the session in X-Session: start a new one',
   },
   'failover-not-possible': {
     http: 409,

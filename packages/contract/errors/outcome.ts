@@ -120,7 +120,7 @@ export function isRejection(status: number | undefined): boolean {
  */
 export function outcomeAfterUnknown(retry: Ending): Outcome {
   const { outcome } = classify(retry);
-  // A lost session is refused before the shop looks at the key.
+  // Releases up to 0.7.0 refuse a lost session before they look at the key.
   const isKeyRejected = isRejection(retry.status) && retry.code !== 'session-lost';
   return outcome === 'failure' && !isKeyRejected ? 'unknown' : outcome;
 }

@@ -34,6 +34,7 @@ export class ClusterModel {
   private version = 0;
   private end = 1_000n;
   private readonly ends = new Map<number, bigint>();
+  private readonly keptWhole = new Set<number>();
   readonly servers: Server[];
 
   constructor(replicas: number) {
@@ -54,6 +55,11 @@ export class ClusterModel {
     this.version += 1;
     this.log.push({ lsn: this.end, version: this.version });
     return this.version;
+  }
+
+  /** Adds WAL that no client has written or seen, such as a renewal of the lease. */
+  writeOtherWal(): void {
+    this.end += 10n;
   }
 
   get latest(): number {
@@ -80,6 +86,8 @@ export class ClusterModel {
 
   /** Promotes a replica, however far behind: what it does not have is lost, for all. */
   promote(server: Server): void {
+    if (this.synchronous !== 'none' && this.versionAt(server.lsn) === this.latest)
+      this.keptWhole.add(this.epoch);
     this.ends.set(this.epoch, server.lsn);
     this.epoch += 1;
     this.primary = server.name;
@@ -134,6 +142,7 @@ export class ClusterModel {
       replicas,
       primaryName: () => this.primary,
       endOf: (epoch) => ends.get(epoch),
+      wasKeptWhole: (epoch) => this.keptWhole.has(epoch),
       onEpoch: () => undefined,
     };
   }

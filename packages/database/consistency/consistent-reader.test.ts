@@ -1,102 +1,7 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import { randomUUID } from 'node:crypto';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { Counter } from 'prom-client';
-import type { Problem } from '#contract/errors/problem.js';
-import { ClusterModel, latestWrite, plainPositions } from './cluster-for-test.js';
-import type { RequestReads } from './request-reads.js';
-import { ConsistentReader } from './consistent-reader.js';
-import { SessionTokens } from './session-token.js';
-import { Sessions } from './sessions.js';
-
-const config = {
-  level: 'read-your-writes',
-  readYourWrites: 'token',
-  windowMs: 60_000,
-  waitMs: 100,
-  replicated: true,
-} as const;
-const tokens = new SessionTokens('k'.repeat(64));
-const currentRequest = new AsyncLocalStorage<RequestReads>();
-
-const newCounter = <Label extends string>(...labelNames: Label[]): Counter<Label> =>
-  new Counter({ name: 'reads_of_test', help: 'reads', labelNames, registers: [] });
-const metrics = {
-  reads: newCounter('level', 'from'),
-  readsGivenUp: newCounter('from'),
-  readWaits: newCounter('outcome'),
-};
-
-/** Response to a request: the number of the latest visible write, or the code of the rejection. */
-interface Answer {
-  readonly version: number | undefined;
-  readonly code?: string;
-  readonly from?: string;
-  readonly session?: string;
-}
-
-/** Shop with a single number, on a model of the cluster. */
-class ShopModel {
-  readonly cluster: ClusterModel;
-  readonly sessions: Sessions;
-  readonly reader: ConsistentReader;
-
-  constructor(replicas = 2) {
-    this.cluster = new ClusterModel(replicas);
-    const { database } = this.cluster;
-    this.sessions = new Sessions([database], { ...config, stage: 10, hasKey: true }, tokens, (id) => id);
-    this.reader = new ConsistentReader(database, config, metrics, () => currentRequest.getStore());
-  }
-
-  read(client: ClientModel, consistency: string, own = false): Promise<Answer> {
-    return this.request(client, consistency, false, async () => {
-      const [row] = await (own ? this.reader.own : this.reader).run(latestWrite, []);
-      return row?.version;
-    });
-  }
-
-  /** @param after runs between the write and the query for its position */
-  write(client: ClientModel, after: () => void = () => undefined): Promise<Answer> {
-    return this.request(client, undefined, true, async () => {
-      const version = this.cluster.write();
-      after();
-      return version;
-    });
-  }
-
-  private async request(
-    client: ClientModel,
-    consistency: string | undefined,
-    wrote: boolean,
-    work: () => Promise<number | undefined>,
-  ): Promise<Answer> {
-    try {
-      const requestReads = this.sessions.begin({
-        consistency,
-        session: client.session,
-        bearer: client.bearer,
-      });
-      await this.sessions.check(requestReads);
-      const version = await currentRequest.run(requestReads, work);
-      const headers = await this.sessions[wrote ? 'headersAfterWrite' : 'headersOf'](requestReads);
-      client.session = headers['X-Session'] ?? client.session;
-      const from = headers['X-Read-From'];
-      return { version, ...(from === undefined ? {} : { from }), ...pick(headers['X-Session']) };
-    } catch (error) {
-      return { version: undefined, code: (error as Problem).code };
-    }
-  }
-}
-
-const pick = (session: string | undefined): { session?: string } =>
-  session === undefined ? {} : { session };
-
-class ClientModel {
-  session: string | undefined;
-  /** In this model, the bearer token is the account id. */
-  readonly bearer = randomUUID();
-}
+import { type ClusterModel, plainPositions } from './cluster-for-test.js';
+import { ClientModel, ShopModel, tokens } from './shop-for-test.js';
 
 describe('a read', () => {
   let shop: ShopModel;
@@ -223,13 +128,16 @@ describe('a read', () => {
     expect(await shop.read(client, 'causal')).toMatchObject({ version: 0 });
   });
 
-  it('of a write with an unknown position requires the same primary, and is rejected after a failover', async () => {
+  it('of a write with an unknown position waits for the primary, and is rejected after a failover', async () => {
     await shop.write(client, () => (cluster.primary = undefined));
     for (const server of cluster.servers) cluster.replay(server, 9, true);
     expect(await shop.read(client, 'causal')).toMatchObject({ code: 'no-primary' });
+    const unplaced = client.session;
     cluster.primary = 'postgres-1';
-    expect(await shop.read(client, 'causal')).toMatchObject({ version: 1, from: 'postgres-1' });
+    expect(await shop.read(client, 'causal')).toMatchObject({ version: 1 });
     cluster.promote(cluster.replicaAt(0));
+    expect(await shop.read(client, 'causal')).toMatchObject({ version: 1 });
+    client.session = unplaced;
     expect(await shop.read(client, 'causal')).toMatchObject({ code: 'session-lost' });
   });
 

@@ -7,7 +7,7 @@ import { parseLsn, startPosition, type Position } from '../postgres/position.js'
 import { CurrentWal } from './current-wal.js';
 import type { RequestReads } from './request-reads.js';
 import { inOrderOfKey, inTurn, routeOf, type Route } from './route.js';
-import { clusterIdOf } from './session-positions.js';
+import { clusterIdOf, gap } from './session-positions.js';
 import { sessionLost } from './sessions.js';
 
 /** Rows with the bounds of the position at which they were read. */
@@ -54,6 +54,18 @@ export class ConsistentReader implements Sql {
     run: async (statement, values) =>
       (await this.read(statement, values, { own: true, positioned: false })).rows,
   };
+  /**
+   * Like `own`, for the status of the account's transactions. A client that polls until CONFIRMED then reads its writes,
+   * just like a client that got CONFIRMED as the response to its request.
+   */
+  readonly outcomes: Sql = {
+    run: async (statement, values) => {
+      const { rows, atMost } = await this.read(statement, values, { own: true, positioned: false });
+      const requestReads = this.currentReading();
+      if (requestReads?.keepsSession === true) requestReads.hasSeenOutcome(this.cluster, atMost);
+      return rows;
+    },
+  };
   private readonly wal: CurrentWal;
   /** Whether the database has replicas. Only then do reads have positions. */
   readonly replicated: boolean;
@@ -87,7 +99,10 @@ export class ConsistentReader implements Sql {
     if (requestReads === undefined) return { allowed: false, atLeast: startPosition };
     const route = this.routeOf(requestReads, false);
     if (route.from !== 'replica') return { allowed: false, atLeast: startPosition };
-    const { minLsn: lsn, withinMs } = route;
+    const { minLsn, withinMs } = route;
+    // A time window says nothing about a cached value, whose invalidation may be lost. The session's position does.
+    const lsn = withinMs === undefined ? minLsn : this.locationOfWrites(requestReads);
+    if (lsn === undefined) return { allowed: false, atLeast: startPosition };
     const atLeast = lsn === 0n ? startPosition : { epoch: this.wal.epoch, lsn };
     return { allowed: true, atLeast, ...(withinMs !== undefined && { withinMs }) };
   }
@@ -113,6 +128,13 @@ export class ConsistentReader implements Sql {
   hasShown(atMost: Position): void {
     const requestReads = this.currentReading();
     if (requestReads?.keepsSession === true) requestReads.hasSeen(this.cluster, atMost);
+  }
+
+  /** Undefined if no known position covers the writes of the session. */
+  private locationOfWrites(requestReads: RequestReads): bigint | undefined {
+    const { written, gaps } = requestReads.positionsIn(this.cluster);
+    const location = this.wal.locationOf(written);
+    return typeof location === 'bigint' && (gaps & gap.writes) === 0 ? location : undefined;
   }
 
   private routeOf(requestReads: RequestReads, own: boolean): Route {

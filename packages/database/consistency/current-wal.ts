@@ -12,7 +12,7 @@ export type WalLocation = bigint | 'lost' | 'ahead';
 
 /** The write-ahead log since the latest failover. */
 export class CurrentWal {
-  constructor(private readonly members: Pick<Members, 'epoch' | 'endOf'>) {}
+  constructor(private readonly members: Pick<Members, 'epoch' | 'endOf' | 'wasKeptWhole'>) {}
 
   get epoch(): number {
     return this.members.epoch;
@@ -23,12 +23,18 @@ export class CurrentWal {
     const { epoch: current } = this.members;
     if (epoch > current) return 'ahead';
     if (epoch === current) return lsn === unplacedLsn ? 'ahead' : lsn;
+    let location = lsn;
     // A later epoch may have begun before the end of the one before.
     for (let ended = epoch; ended < current; ended += 1) {
       const end = this.members.endOf(ended);
-      if (end === undefined || lsn > end) return 'lost';
+      if (end === undefined) return 'lost';
+      if (location <= end) continue;
+      if (this.members.wasKeptWhole?.(ended) !== true) return 'lost';
+      // A position is only an upper bound. The log that was cut off had nothing that a client has written or seen.
+      location = end;
     }
-    return lsn;
+    // The write of an unplaced position may belong to a later epoch.
+    return lsn === unplacedLsn ? 'ahead' : location;
   }
 
   /**

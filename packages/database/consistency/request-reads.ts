@@ -19,6 +19,9 @@ export class RequestReads {
   cacheAgeMs: number | undefined;
   /** Replicas in the order chosen for this request, so that all its reads use the same one. */
   replicaNames: readonly string[] | undefined;
+  /** True if the request is served even if a failover has lost a position of its session. */
+  toleratesLoss = false;
+  private wroteAtMs: number;
   private writes: [cluster: number, position: Position][] | undefined;
 
   /** @param positions of the session; the request changes them */
@@ -29,6 +32,7 @@ export class RequestReads {
     private positions: SessionPositions,
     private readonly context: SessionContext,
   ) {
+    this.wroteAtMs = session?.wroteAtMs ?? 0;
     for (const { epoch } of context.logs.values()) this.epochs.push(epoch);
   }
 
@@ -64,6 +68,21 @@ export class RequestReads {
     (this.writes ??= []).push([cluster, position]);
   }
 
+  /** @param position of the primary, read during this request. It replaces the position of the session's writes. */
+  placeWrites(cluster: number, position: Position): void {
+    this.positions.entries.set(cluster, { ...this.positions.of(cluster), written: position });
+  }
+
+  /**
+   * Counts the effects of a transaction whose outcome the request has read as writes of the session. They may be newer
+   * than the response that began the transaction, and may lie in other clusters.
+   */
+  hasSeenOutcome(cluster: number, position: Position): void {
+    this.positions.raise(cluster, 'written', position, 0, this.context.logs);
+    this.positions.open(gap.writes, cluster);
+    this.wroteAtMs = Date.now();
+  }
+
   hasRead(server: string, lagMs: number): void {
     this.servers.set(server, Math.max(this.servers.get(server) ?? 0, Math.round(lagMs)));
   }
@@ -74,7 +93,7 @@ export class RequestReads {
 
   /** The session after the request's reads. */
   token(): string {
-    return this.issue(this.session?.wroteAtMs ?? 0);
+    return this.issue(this.wroteAtMs);
   }
 
   /** The session after the request's writes. @param mayWriteElsewhere than in the clusters of `hasWritten` */

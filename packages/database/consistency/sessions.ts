@@ -17,6 +17,8 @@ export interface ReadHeaders {
   readonly session: string | undefined;
   /** The bearer token, if any. */
   readonly bearer: string | undefined;
+  /** True for a write with an Idempotency-Key, such as an order. */
+  readonly isKeyedWrite?: boolean;
 }
 
 /** Limits the tokens of one request. Clients have fewer requests in flight. */
@@ -84,7 +86,12 @@ export class Sessions {
     // The route decides whether a token is required, and rejects an invalid one.
     const account = headers.bearer === undefined ? undefined : this.accountOf(headers.bearer);
     const session = headers.session === undefined ? undefined : this.accept(headers.session, account);
-    return this.newReads(requirement, account, session);
+    if (headers.isKeyedWrite !== true) return this.newReads(requirement, account, session);
+    // A 409 tells a client to give up its key, so a keyed write must never get `session-lost`, not even from a service
+    // that it calls. Strong reads need no position. A lost position stays in the token, and the next read reports it.
+    const requestReads = this.newReads({ ...requirement, level: 'strong' }, account, session);
+    requestReads.toleratesLoss = true;
+    return requestReads;
   }
 
   /** For a call from another process, which has already checked the client's headers. */
@@ -100,7 +107,7 @@ export class Sessions {
    * @throws Problem `session-lost`
    */
   async check(requestReads: RequestReads): Promise<void> {
-    if (requestReads.session === undefined || !this.issuesTokens) return;
+    if (requestReads.session === undefined || requestReads.toleratesLoss || !this.issuesTokens) return;
     for (const log of this.logs) {
       if (!log.database.isReplicated) continue;
       const { written, seen } = requestReads.positionsIn(log.id);
@@ -110,6 +117,7 @@ export class Sessions {
         if (place === 'lost' || (!isKnownToBeReached(log, place) && (await isBeyond(log, place))))
           throw sessionLost();
       }
+      if (written.lsn === unplacedLsn) await placeWrites(log, requestReads, written.epoch);
     }
   }
 
@@ -197,6 +205,17 @@ async function isBeyond(log: Log, lsn: bigint): Promise<boolean> {
   return log.reached.epoch === epoch && log.reached.lsn < lsn;
 }
 
+/**
+ * Replaces an unplaced position by the primary's position, if the primary responds. Otherwise the session would read
+ * only the primary, and the next asynchronous failover would count it as lost.
+ */
+async function placeWrites(log: Log, requestReads: RequestReads, epoch: number): Promise<void> {
+  if (log.database.members.primaryName() === undefined) return;
+  const position = await log.database.position().catch(() => undefined);
+  const isKept = log.wal.locationOf({ epoch, lsn: unplacedLsn }) !== 'lost';
+  if (position !== undefined && position.epoch >= epoch && isKept) requestReads.placeWrites(log.id, position);
+}
+
 /** An upper bound of a request's writes, in an epoch that is certain to contain them. @param epoch at its start */
 async function positionAfterWrite(log: Log, epoch: number): Promise<Position> {
   try {
@@ -225,7 +244,7 @@ function sourceHeaders({ servers, cacheAgeMs }: RequestReads): Record<string, st
 export function sessionLost(): Problem {
   return new Problem(
     'session-lost',
-    'A failover has removed a write that the client has made or seen. Leave X-Session out to start a new session, and ' +
+    'A failover may have removed a write that the client has made or seen. Leave X-Session out to start a new session, and ' +
       'read the data again.',
   );
 }

@@ -53,6 +53,8 @@ export class ClusterMonitor implements PrimarySource, Members {
   private readonly servers: readonly Server[];
   private readonly byName: ReadonlyMap<string, Server>;
   private readonly starts = new Map<number, bigint>();
+  /** The epochs that began with a synchronous failover. */
+  private readonly lossless = new Set<number>();
   private readonly listeners: ((epoch: number) => void)[] = [];
   private readonly sharedDatabases: SharedClusterDatabase[] = [];
   private readonly pace = new ProbePace();
@@ -133,6 +135,13 @@ export class ClusterMonitor implements PrimarySource, Members {
 
   endOf(epoch: number): bigint | undefined {
     return endOfEpoch(this.starts, epoch);
+  }
+
+  wasKeptWhole(epoch: number): boolean {
+    const end = this.endOf(epoch);
+    return [...this.starts].every(
+      ([later, beganAt]) => later <= epoch || beganAt !== end || this.lossless.has(later),
+    );
   }
 
   onEpoch(listener: (epoch: number) => void): void {
@@ -255,7 +264,10 @@ export class ClusterMonitor implements PrimarySource, Members {
   }
 
   private hear(server: Server, status: ServerStatus, starts: EpochStarts): void {
-    for (const [epoch, beganAt] of starts) this.starts.set(epoch, beganAt);
+    for (const [epoch, beganAt, isLossless] of starts) {
+      this.starts.set(epoch, beganAt);
+      if (isLossless === true) this.lossless.add(epoch);
+    }
     server.status = status;
     this.metrics.traffic.noteServer(server.member.name, 'responding');
     if (server.member.name === this.primary?.name) this.awaitsProbe = false;

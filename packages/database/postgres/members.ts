@@ -19,6 +19,11 @@ export interface Members {
    * Undefined for the current epoch, and if the end is unknown.
    */
   endOf(epoch: number): bigint | undefined;
+  /**
+   * True if a synchronous failover has ended this epoch, so that every acknowledged commit lies before `endOf(epoch)`.
+   * Absent for external servers, whose failovers the shop does not know.
+   */
+  wasKeptWhole?(epoch: number): boolean;
   /** The listener runs before this process sends the first statement of the new epoch. */
   onEpoch(listener: (epoch: number) => void): void;
 }

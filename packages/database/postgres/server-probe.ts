@@ -44,7 +44,8 @@ interface ServerProbeRow {
   synchronous_replicas: number;
   /** The whole row, since the table of an earlier release lacks these columns. */
   counted: { renewal?: number; seen_renewal?: number | null; duration_ms?: number } | null;
-  began: [number, string][] | null;
+  /** The third value is null in the table of an earlier release. */
+  began: [epoch: number, beganAt: string, isLossless: boolean | null][] | null;
 }
 
 const probeText = `
@@ -54,11 +55,15 @@ const probeText = `
          lease.epoch, lease.primary_name, lease.synchronous, lease.synchronous_replicas,
          (extract(epoch FROM lease.expires_at - clock_timestamp()) * 1000)::float8 AS left_ms,
          (extract(epoch FROM lease.renewed_at) * 1000)::float8 AS renewed_at_ms, to_jsonb(lease) AS counted,
-         (SELECT json_agg(json_build_array(epoch, began_at_lsn::text)) FROM epochs WHERE epoch > $1) AS began
+         (SELECT json_agg(json_build_array(epoch, began_at_lsn::text, to_jsonb(epochs) -> 'is_lossless'))
+          FROM epochs WHERE epoch > $1) AS began
   FROM (SELECT) AS here LEFT JOIN lease ON true`;
 
-/** The position at which each epoch began, where the log of the epoch before was cut off. */
-export type EpochStarts = readonly (readonly [epoch: number, beganAt: bigint])[];
+/**
+ * The position at which each epoch began, where the log of the epoch before was cut off. `isLossless` is true if
+ * that cut has removed no acknowledged commit.
+ */
+export type EpochStarts = readonly (readonly [epoch: number, beganAt: bigint, isLossless?: boolean])[];
 
 export interface ServerProbeParts {
   readonly member: DatabaseMember;
@@ -185,7 +190,9 @@ export class ServerProbe {
     this.latestLease = lease;
     const leaseMs = inRecovery ? 0 : (row.counted?.duration_ms ?? 0);
     this.answerTimeoutMs = Math.max(minAnswerTimeoutMs, silentShareOfLease * leaseMs);
-    const starts = (row.began ?? []).map(([epoch, beganAt]) => [epoch, parseLsn(beganAt)] as const);
+    const starts = (row.began ?? []).map(
+      ([epoch, beganAt, isLossless]) => [epoch, parseLsn(beganAt), isLossless === true] as const,
+    );
     heard({ member: member.name, sentAtMs, clockMs, inRecovery, lsn, lease, positions }, starts);
   }
 

@@ -71,6 +71,10 @@ export class SharedClusterDatabase implements PrimarySource, Members {
     return this.cluster.endOf(epoch);
   }
 
+  wasKeptWhole(epoch: number): boolean {
+    return this.cluster.wasKeptWhole?.(epoch) === true;
+  }
+
   onEpoch(listener: (epoch: number) => void): void {
     this.cluster.onEpoch(listener);
   }

@@ -87,7 +87,13 @@ export type Action =
    */
   | { readonly type: 'promote'; readonly member: string; readonly epoch: number; readonly timeline: number }
   /** The member accepts writes, has its epoch in its tables, and keeps the log for all other members. */
-  | { readonly type: 'open'; readonly member: string; readonly epoch: number }
+  | {
+      readonly type: 'open';
+      readonly member: string;
+      readonly epoch: number;
+      /** True in a synchronous mode, in which a promotion waits for every replica that may have confirmed a commit. */
+      readonly isSynchronous?: boolean;
+    }
   | {
       readonly type: 'synchronize';
       readonly member: string;

@@ -212,7 +212,7 @@ export class Failover<M extends Memory> {
 
   private care(primary: Seen | undefined, nowMs: number): Decision<M> {
     const last = primary ?? this.seen.get(this.current.primary);
-    const { epoch, phase } = this.current;
+    const { epoch, phase, synchronous } = this.current;
     const isOpen = last !== undefined && !last.recovering && last.epoch === epoch && !last.readOnly;
     const renew = isOpen && (phase !== 'failing-over' || isInForce(this.current, last));
     if (primary === undefined || primary.recovering) return act([], renew);
@@ -220,7 +220,17 @@ export class Failover<M extends Memory> {
       return this.remember({ phase: 'steady' }, 'the primary takes writes');
     const others = this.members.filter((name) => name !== primary.name);
     if (!isOpen || others.some((name) => !primary.sending.keepsFor.includes(name)))
-      return act([{ type: 'open', member: primary.name, epoch }], renew);
+      return act(
+        [
+          {
+            type: 'open',
+            member: primary.name,
+            epoch,
+            ...(synchronous !== 'none' && { isSynchronous: true }),
+          },
+        ],
+        renew,
+      );
     const change = this.set.next(this.current, primary);
     if (change?.kind === 'remember')
       return this.remember({ synchronousReplicas: change.synchronousReplicas }, 'the synchronous replicas');

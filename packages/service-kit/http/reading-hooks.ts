@@ -31,6 +31,7 @@ export function beginRequestReads(
       consistency: request.headers['x-consistency']?.toString(),
       session: request.headers['x-session']?.toString(),
       bearer: bearerToken(authorization),
+      isKeyedWrite: request.headers['idempotency-key'] !== undefined && !isRead(request),
     });
     return undefined;
   } catch (error) {
@@ -78,7 +79,11 @@ export function followRequestReads(
 }
 
 /** A rejected order is stored too. */
-function hasWritten({ method, url }: FastifyRequest, { statusCode }: FastifyReply): boolean {
-  if (method === 'GET' || method === 'HEAD' || !url.startsWith('/api/')) return false;
+function hasWritten(request: FastifyRequest, { statusCode }: FastifyReply): boolean {
+  if (isRead(request) || !request.url.startsWith('/api/')) return false;
   return statusCode < 300 || statusCode === 409 || statusCode === 422;
+}
+
+function isRead({ method }: FastifyRequest): boolean {
+  return method === 'GET' || method === 'HEAD';
 }

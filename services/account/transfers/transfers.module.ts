@@ -20,7 +20,7 @@ import { TransferExecution, type Transfer } from './domain/transfers.js';
     typedFactory({
       provide: PostgresTransfers,
       inject: [ContextDatabases],
-      useFactory: ({ account }) => new PostgresTransfers(account.database, account.reader.own),
+      useFactory: ({ account }) => new PostgresTransfers(account.database, account.reader.outcomes),
     }),
     typedFactory({
       provide: TransferExecution,

@@ -28,6 +28,7 @@ const tables = [
      primary_name text NOT NULL,
      began_at_lsn pg_lsn NOT NULL,
      began_at timestamptz NOT NULL)`,
+  'ALTER TABLE epochs ADD COLUMN IF NOT EXISTS is_lossless boolean NOT NULL DEFAULT false',
   'GRANT SELECT ON lease, epochs TO PUBLIC',
 ];
 
@@ -41,7 +42,7 @@ export class MemberCommands {
       case 'promote':
         return promote(link, action.epoch, action.timeline);
       case 'open':
-        return this.open(link, action.epoch);
+        return this.open(link, action.epoch, action.isSynchronous === true);
       case 'synchronize':
         return synchronize(link, action.names, action.applies);
       case 'follow':
@@ -58,17 +59,20 @@ export class MemberCommands {
     await alter(link, [`recovery_min_apply_delay = ${delayMs}`]);
   }
 
-  private async open(link: MemberLink, epoch: number): Promise<void> {
+  private async open(link: MemberLink, epoch: number, isSynchronous: boolean): Promise<void> {
     await alter(link, ['default_transaction_read_only = off']);
     for (const { name } of this.members.filter((member) => member.name !== link.name))
       await keepLogFor(link, slotOf(name));
     const beganAt = epoch === 1 ? '0/0' : await beginning(link);
+    // The lease is still the last that this server has received from the old primary. If it shows a synchronous mode in
+    // force, this server also has all commits from before that mode.
+    const isLossless = `${isSynchronous} AND EXISTS (SELECT FROM lease WHERE synchronous <> 'none' AND synchronous_replicas > 0)`;
     const statements = [
       ...tables,
       // Unlike a table, this comment is readable from every database of a server. So a read can return the
       // epoch of its rows.
       `COMMENT ON DATABASE ${clusterDatabase} IS '${epoch}'`,
-      `INSERT INTO epochs VALUES (${epoch}, ${pg.escapeLiteral(link.name)}, ${pg.escapeLiteral(beganAt)}, clock_timestamp())
+      `INSERT INTO epochs VALUES (${epoch}, ${pg.escapeLiteral(link.name)}, ${pg.escapeLiteral(beganAt)}, clock_timestamp(), ${isLossless})
        ON CONFLICT (epoch) DO NOTHING`,
     ];
     // One transaction, so that a disk that is busy with the promotion causes only one wait.

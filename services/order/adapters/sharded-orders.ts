@@ -5,7 +5,7 @@ import { PostgresOrders } from './orders.js';
 
 /** Opens the orders in one database, or in several shards. */
 export function openOrders(stores: readonly Store[]): Orders {
-  const shards = stores.map(({ database, reader }) => new PostgresOrders(database, reader.own));
+  const shards = stores.map(({ database, reader }) => new PostgresOrders(database, reader.outcomes));
   const [only] = shards;
   return only !== undefined && shards.length === 1 ? only : new ShardedOrders(shards);
 }

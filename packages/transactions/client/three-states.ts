@@ -2,6 +2,7 @@ import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
 import { isErrorCode, type ErrorCode } from '#contract/errors/codes.js';
+import { isRejection } from '#contract/errors/outcome.js';
 import { Problem } from '#contract/errors/problem.js';
 import { idempotencyKeySchema } from '#contract/idempotency-key.js';
 import { findName } from '#input/names.js';
@@ -71,8 +72,10 @@ export function threeStates(member: string, view: View, reply: FastifyReply): ob
       const problem = isErrorCode(code)
         ? new Problem(code)
         : new Problem('cancelled', `The reason is ${code}`);
-      void reply.status(problem.httpStatus).header('Content-Type', 'application/problem+json; charset=utf-8');
-      return { ...problem.toDetails(), code, [member]: view };
+      // Only 409 and 422 tell a client that the outcome is final. Some codes have another status on other routes.
+      const status = isRejection(problem.httpStatus) ? problem.httpStatus : 409;
+      void reply.status(status).header('Content-Type', 'application/problem+json; charset=utf-8');
+      return { ...problem.toDetails(), status, code, [member]: view };
     }
   }
 }

@@ -4,6 +4,8 @@ import type { Database } from '#database/postgres/database.js';
 import type { Phase } from '#protocols/commit/messages.js';
 import type { Branch } from '#transactions/branches/branch.js';
 import { branchesOfBatch } from '#transactions/participant/legacy-batches.js';
+import { threePhaseName } from '#transactions/participant/three-phase-branches.js';
+import { twoPhaseName } from '#transactions/participant/two-phase-branches.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import { waitUntil } from '../e2e/wait-until.js';
@@ -43,6 +45,30 @@ describe('two-phase commit', () => {
     );
     const movements = await Promise.all(orders.map(({ gid }) => movementsOf(gid)));
     expect(movements.map(({ length }) => length)).toEqual([0, 1, 1, 1, 1]);
+  });
+
+  it.each([
+    ['2PC', twoPhaseName],
+    ['3PC', threePhaseName],
+  ])('rolls back a vote of %s that is prepared while its abort waits for the fence', async (_, nameOf) => {
+    const [sku, gid] = [await newProduct(database, 1), randomUUID()];
+    const action = onePiece(sku);
+    const participant = newParticipantForTest(database);
+    const blocked = `SELECT FROM pg_locks WHERE NOT granted AND transactionid::text = $1`;
+    let aborted: Promise<string> | undefined;
+    await database.session(async (session) => {
+      await session.command('BEGIN');
+      await participant.handler(action.action).apply(session, [{ gid, branch: 0, payload: action.payload }]);
+      const [vote] = await session.run<{ xid: string }>(
+        { name: 'xid', text: 'SELECT pg_current_xact_id()::text AS xid' },
+        [],
+      );
+      aborted = ask(participant, { phase: 'abort', gid, action });
+      await waitUntil('the abort waits', 30_000, async () => (await query(blocked, vote?.xid))[0]);
+      await session.command(`PREPARE TRANSACTION '${nameOf({ gid, branch: 0 })}'`);
+    });
+    expect(await aborted).toBe('done');
+    expect(await stockOf(database, sku)).toEqual({ available: 1, sold: 0 });
   });
 });
 

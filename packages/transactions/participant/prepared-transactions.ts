@@ -32,6 +32,9 @@ const suspiciousWaitMs = 200;
  */
 const busyPausesMs = [10, 50, 250, 1_000];
 
+/** How often a blocked abort looks for a vote of its own branch. */
+const lateVoteCheckMs = 100;
+
 const findPrepared: Statement<unknown> = {
   name: 'find-prepared',
   text: 'SELECT 1 FROM pg_prepared_xacts WHERE gid = $1 AND database = current_database()',
@@ -142,6 +145,26 @@ export class PreparedTransactions {
 
   rollback(name: string): Promise<boolean> {
     return this.end('rollback-prepared', `ROLLBACK PREPARED '${name}'`);
+  }
+
+  /**
+   * Waits for `aborting`, which writes the fence of an aborted branch. A vote that was in flight may be prepared meanwhile,
+   * and then holds the lock on that fence. So `rollBackVote` runs at intervals until `aborting` has ended.
+   */
+  async unblock<Result>(aborting: Promise<Result>, rollBackVote: () => Promise<unknown>): Promise<Result> {
+    let isOver = false;
+    let cancel = (): void => undefined;
+    const tryLater = (): void => {
+      if (!isOver)
+        cancel = this.clock.after(lateVoteCheckMs, () => void rollBackVote().then(tryLater, tryLater));
+    };
+    tryLater();
+    try {
+      return await aborting;
+    } finally {
+      isOver = true;
+      cancel();
+    }
   }
 
   async exists(name: string): Promise<boolean> {

@@ -72,6 +72,12 @@ export class ThreePhaseBranches {
     return contradicted(fence);
   }
 
+  /** Rolls back the vote of a branch that is being aborted, unless the branch is pre-committed. */
+  async rollBackVote(key: BranchKey, handler: BranchHandler): Promise<void> {
+    const { marker, prepared } = await this.readMarker(key, handler);
+    if (prepared && marker === undefined) await this.prepared.rollback(threePhaseName(key));
+  }
+
   /** Repair: does the work of a branch that was aborted alone, if still possible. */
   async redo(branch: BranchWork, handler: BranchHandler): Promise<Answer> {
     const state = await this.stateOf(branch, handler);

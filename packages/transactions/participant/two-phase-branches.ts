@@ -54,10 +54,14 @@ export class TwoPhaseBranches {
     // The rollback releases locks, so it must not queue behind the statements that wait for them.
     if (!(await prepared.rollback(name))) await this.legacyBatches.decide(key, code);
     // The abort overtakes the queued prepares. Its own may be among them, and would take locks for nothing.
+    const rollBackVote = async (): Promise<boolean> =>
+      (await prepared.exists(name)) && prepared.rollback(name);
     const answer = await work.useUrgently(async () => {
       // The branch may have been prepared while the abort was queued.
-      if (await prepared.exists(name)) await prepared.rollback(name);
-      return threePhase.abort(key, handler, code);
+      await rollBackVote();
+      const rollBackEither = async (): Promise<unknown> =>
+        (await rollBackVote()) || threePhase.rollBackVote(key, handler);
+      return prepared.unblock(threePhase.abort(key, handler, code), rollBackEither);
     });
     return answer.type === 'invalid' && (await this.legacyBatches.complete(key, code))
       ? done('aborted', true)

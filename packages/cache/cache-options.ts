@@ -8,7 +8,7 @@ import type { CacheStore } from './cache-store.js';
 export interface CacheOptions<Value> {
   /** Prefix of the keys, and the cache's name in the metrics. */
   readonly name: string;
-  /** The source's cluster, if the shop has several. It is a part of the keys: positions in different logs are unrelated. */
+  /** Identifies the source's database. It is a part of the keys, because the values and positions of databases differ. */
   readonly cluster?: string | undefined;
   /** A cached value that does not match is deleted, never served. */
   readonly schema: z.ZodType<Value>;

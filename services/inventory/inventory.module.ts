@@ -10,7 +10,7 @@ import {
 } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
 import { BooksController } from '#transactions/audit/books.controller.js';
-import { Cache } from '#cache/cache.js';
+import { CachePerDatabase } from '#cache/cache-per-database.js';
 import { CacheStore } from '#cache/cache-store.js';
 import { PriceSource } from '#contract/inventory/price-source.js';
 import { ProcessConfig, type RedisConfig } from '#service-kit/config/process-config.js';
@@ -63,7 +63,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     private readonly products: PostgresProducts,
     private readonly participant: Participant,
     private readonly audit: Audit,
-    @Optional() private readonly cache?: Cache<Product>,
+    @Optional() private readonly cache?: CachePerDatabase<Product>,
     @Optional() private readonly cacheStore?: CacheStore,
     @Optional() private readonly serviceServer?: ServiceServer,
   ) {}
@@ -81,6 +81,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     this.audit.register('inventory', new InventoryAudit(this.databases.inventory.database));
     if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
     await this.cacheStore?.requireSupported();
+    await this.cache?.check();
     // An instance must also start while its database is read-only, as during a step of `evolve`.
     await fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0).catch((err: unknown) =>
       this.logger.warn({ err }, 'the catalogue could not be filled; the next start tries again'),
@@ -110,15 +111,16 @@ function cacheProviders(redis: RedisConfig, maxReplicaLagMs: number): Provider[]
       useFactory: (metrics, logger) => new CacheStore(redis, metrics, logger),
     }),
     typedFactory({
-      provide: Cache,
+      provide: CachePerDatabase,
       inject: [ContextDatabases, CacheStore, Metrics, Settings, Logger],
-      useFactory: ({ inventory }, store, metrics, settings, logger) =>
-        newProductCache(
-          { store, metrics, logger, protections: () => settings.cache },
-          new ProductSource(inventory.reader, inventory.database),
-          maxReplicaLagMs,
-          inventory.database.cluster,
-        ),
+      useFactory: ({ inventory }, store, metrics, settings, logger) => {
+        const parts = { store, metrics, logger, protections: () => settings.cache };
+        const source = new ProductSource(inventory.reader, inventory.database);
+        return new CachePerDatabase(
+          (identity) => newProductCache(parts, source, maxReplicaLagMs, identity),
+          () => source.identity(),
+        );
+      },
     }),
   ];
 }

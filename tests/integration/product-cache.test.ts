@@ -1,5 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Redis } from 'ioredis';
+import { CachePerDatabase } from '#cache/cache-per-database.js';
+import { startPosition } from '#database/postgres/position.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { currentReading } from '#service-kit/logging/correlation.js';
 import type { Database } from '#database/postgres/database.js';
@@ -84,6 +86,54 @@ describe('the cache of products', () => {
     });
     asked = await statements();
   };
+
+  describe('on a Redis that holds the entries of another database', () => {
+    const eventual = { allowed: true, atLeast: startPosition };
+    const product = (priceMinor: number) => ({ sku: 'SAME-1', name: 'Same', priceMinor, available: 1 });
+
+    async function openCache(own: Database) {
+      const config = {
+        level: 'eventual',
+        readYourWrites: 'token',
+        windowMs: 1,
+        waitMs: 1,
+        replicated: false,
+      } as const;
+      const source = new ProductSource(new ConsistentReader(own, config, sql, currentReading), own);
+      let cache: CachePerDatabase<Product> | undefined;
+      const opened = await newCachingProcess(redis.url, (parts) => {
+        const newCache = (identity: string) => newProductCache(parts, source, maxReplicaLagMs, identity);
+        cache = new CachePerDatabase(newCache, () => source.identity());
+        return newCache('unused');
+      });
+      shops.push(opened);
+      await cache!.check();
+      return cache!;
+    }
+
+    it('serves only its own products, and shares them with the other instances of its shop', async () => {
+      const otherDatabase = await postgres.open('other_shop', ['inventory'], sql);
+      await products.add(product(1));
+      await new PostgresProducts(otherDatabase, otherDatabase).add(product(2));
+      const caches = [await openCache(database), await openCache(otherDatabase), await openCache(database)];
+      const found = [];
+      for (const cache of caches) found.push(await cache.read('SAME-1', eventual));
+      expect(found.map(({ value }) => value?.priceMinor)).toEqual([1, 2, 1]);
+      expect(await direct.keys('*/product:SAME-1')).toHaveLength(2);
+    });
+
+    it('forgets the products of a table that was restored', async () => {
+      const restored = await postgres.open('restored_shop', ['inventory'], sql);
+      const table = new PostgresProducts(restored, restored);
+      await table.add(product(1));
+      const cache = await openCache(restored);
+      expect((await cache.read('SAME-1', eventual)).value).toEqual(product(1));
+      await restored.run({ name: 'test-restore', text: 'TRUNCATE inventory.products' }, []);
+      await table.add(product(3));
+      await cache.check();
+      expect((await cache.read('SAME-1', eventual)).value).toEqual(product(3));
+    });
+  });
 
   describe('for an unknown SKU', () => {
     it('queries the database once for 10,000 readers, and once again after the expiry', async () => {

@@ -146,7 +146,7 @@ export class FailoverChecks {
       const [stock = 0, otherStock = 0] = await Promise.all(skus.map((one) => this.readCached(one)));
       const haveEntries = async (): Promise<boolean> => {
         const entries = replicas.flatMap((replica) =>
-          skus.map((one) => ask(replica, 'GET', `product:${one}`)),
+          skus.map(async (one) => ask(replica, 'GET', await ask(replica, 'KEYS', `*/product:${one}`))),
         );
         return (await Promise.all(entries)).every((entry) => entry.startsWith('V'));
       };

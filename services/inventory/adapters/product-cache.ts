@@ -19,13 +19,13 @@ export function newProductCache(
   parts: CacheParts,
   source: CacheSource<Product>,
   maxReplicaLagMs: number,
-  cluster?: string,
+  databaseIdentity?: string,
 ): Cache<Product> {
   return new Cache(
     parts,
     {
       name: 'product',
-      cluster,
+      cluster: databaseIdentity,
       schema: z.strictObject(productSchema.shape),
       ttlMs,
       absentTtlMs,

@@ -13,6 +13,20 @@ const allSkus: Statement<{ sku: string }> = {
   writersOf: acknowledgesNothing,
 };
 
+/**
+ * The start time of the server tells apart the copies of a data folder. The file of the table changes if the database or
+ * the table is created again, as by a restore from a dump.
+ */
+const identity: Statement<{ identity: string }> = {
+  name: 'inventory-identity',
+  text: `
+    SELECT left(encode(sha256(convert_to(concat_ws(' ',
+      extract(epoch FROM pg_postmaster_start_time()), pg_relation_filepath('inventory.products')
+    ), 'UTF8')), 'hex'), 12) AS identity`,
+  writersOf: acknowledgesNothing,
+  isBackground: true,
+};
+
 /** Loads products for the cache, with the position at which they were read. */
 export class ProductSource implements CacheSource<Product> {
   constructor(
@@ -37,6 +51,12 @@ export class ProductSource implements CacheSource<Product> {
   /** A single server has no lagging replica, and its reads have no positions. */
   position(): Promise<Position> {
     return this.reader.replicated ? this.database.position() : Promise.resolve(startPosition);
+  }
+
+  /** Differs from the identity of every other database, and changes with a restore, a restart or a failover. */
+  async identity(): Promise<string> {
+    const [row] = await outsideOfRequests(() => this.database.run(identity, []));
+    return row?.identity ?? '';
   }
 
   epoch(): number {

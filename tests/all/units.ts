@@ -116,6 +116,9 @@ export function listUnits(): Unit[] {
       unit(`campaign/${protocol}/transfers`, 7, 'crash', '--protocol', protocol, '--transfers'),
     ]),
     unit('campaign/kills', 10, 'crash', '--kill'),
+    ...[1, 6, 11].map((seed) =>
+      unit(`histories/${seed}`, 21, 'crash', '--histories', '--minutes', '20', '--seed', `${seed}`),
+    ),
     ...[...clusterRows, ...userRows].map(([name, minutes, ...checks]) =>
       unit(`cluster/${name}`, minutes, 'test-cluster', ...checks),
     ),

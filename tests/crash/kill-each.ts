@@ -3,8 +3,8 @@ import { ControlClient } from '#client/control-client.js';
 import type { SynchronousMode } from '#client/database-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import type { ShopStatus } from '#launcher/inspect-shop.js';
-import { correctBooks } from '../customer/audit.js';
-import { competingOrders } from '../customer/plan.js';
+import { checkHistory } from '../customer/check-history.js';
+import { competingOrders, watchful } from '../customer/plan.js';
 import { TestCustomer } from '../customer/test-customer.js';
 import type { TestShop } from '../e2e/shop.js';
 import { Customer, listProducts, ShopClient } from '../e2e/shop-client.js';
@@ -55,7 +55,7 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
   }
 
   it.each(victims)('%s', async (victim) => {
-    const customer = await TestCustomer.open(shop().url, { ...competingOrders, skus });
+    const customer = await TestCustomer.open(shop().url, { ...competingOrders, ...watchful, skus });
     if (victim === 'the primary') await waitForReplicas();
     const { name, pid } = await find(victim);
     if (victim === 'the primary')
@@ -74,7 +74,7 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
     });
     await writes?.stop();
     expect((await writes?.check())?.violations ?? []).toEqual([]);
-    expect(await customer.audit()).toEqual(correctBooks);
+    expect((await checkHistory(customer)).findings).toEqual([]);
     expect(customer.confirmed.length).toBeGreaterThan(0);
     expect((await shop().verify()).laws.filter((invariant) => !invariant.ok)).toEqual([]);
     if (victim === 'the primary') await synchronize('none');

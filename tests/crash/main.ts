@@ -62,12 +62,18 @@ export async function main(args: readonly string[]): Promise<void> {
     .addOption(new Option('--transfers', 'transfers between accounts instead of orders').conflicts('kill'))
     .option('--kill [names]', 'kill -9 every process in turn instead (or these), while 64 customers order')
     .addOption(
-      new Option('--histories', 'combine random faults instead, and judge every answer that customers get').conflicts(
-        ['kill', 'transfers', 'list', 'point', 'protocol', 'action', 'transport'],
-      ),
+      new Option(
+        '--histories',
+        'combine random faults instead, and judge every answer that customers get',
+      ).conflicts(['kill', 'transfers', 'list', 'point', 'protocol', 'action', 'transport']),
     )
     .option('--minutes <number>', 'how long --histories runs', readCount, 10)
-    .option('--seed <number>', 'the first seed of --histories; each seed has its own shop and faults', readCount, 1)
+    .option(
+      '--seed <number>',
+      'the first seed of --histories; each seed has its own shop and faults',
+      readCount,
+      1,
+    )
     .option('--judge <file>', 'judge a saved history again, and start no shop')
     .addOption(new Option('--list', 'print the cases and run nothing'))
     .addOption(jsonOption())

@@ -1,7 +1,7 @@
 import type { ControlClient, Verdict } from '#client/control-client.js';
 import { answersOk } from '#launcher/readiness.js';
 import type { RunningProcess } from '#launcher/run-record.js';
-import { listDifferences } from '../customer/audit.js';
+import { checkHistory, noteRepairs } from '../customer/check-history.js';
 import type { TestCustomer } from '../customer/test-customer.js';
 import type { Product } from '../e2e/shop-client.js';
 import { waitUntil } from '../e2e/wait-until.js';
@@ -74,15 +74,17 @@ export async function runCase(shop: RunningShop, crashCase: CrashCase): Promise<
   let broken = await brokenInvariants(control);
   let repaired = 0;
   if (broken.length > 0 && crashCase.protocol === '3pc') {
-    repaired = await repairDiverged(
+    const gids = await repairDiverged(
       control,
       orders.flatMap(({ id }) => id ?? []),
     );
+    noteRepairs(customer, gids);
+    repaired = gids.length;
     if (repaired > 0) broken = await brokenInvariants(control);
   }
   violations.push(...broken.map(describeInvariant));
-  if (violations.length === 0 && repaired === 0)
-    violations.push(...listDifferences(await customer.audit({ onlyReads: true })));
+  if (violations.length === 0)
+    violations.push(...(await checkHistory(customer, { onlyReads: true })).findings);
   const count = (status: string): number => orders.filter((order) => order.status === status).length;
   const [confirmed, rejected] = [count('CONFIRMED'), count('REJECTED')];
   return { ...crashCase, acted, confirmed, rejected, repaired, settledMs, violations };
@@ -170,13 +172,13 @@ export async function brokenInvariants(control: ControlClient): Promise<Invarian
   return laws.filter(({ ok }) => !ok);
 }
 
-async function repairDiverged(control: ControlClient, gids: readonly string[]): Promise<number> {
-  let repaired = 0;
+async function repairDiverged(control: ControlClient, gids: readonly string[]): Promise<string[]> {
+  const repaired: string[] = [];
   for (const gid of gids) {
     const { log } = await control.transaction(gid);
     if (!log.some(({ kind }) => kind === 'diverged')) continue;
     await control.repair(gid);
-    repaired += 1;
+    repaired.push(gid);
   }
   return repaired;
 }

@@ -3,7 +3,7 @@ import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
-import { competingOrders } from '../customer/plan.js';
+import { competingOrders, watchful } from '../customer/plan.js';
 import { TestCustomer } from '../customer/test-customer.js';
 import { listProducts, ShopClient } from '../e2e/shop-client.js';
 import type { RunningShop } from './run-case.js';
@@ -25,6 +25,8 @@ export async function openShop(state: StateFolder): Promise<RunningShop> {
     ),
     products: products.filter(({ available }) => available > plenty),
     processes: () => findLiveRun(state)?.processes ?? [],
-    customer: () => (customer ??= TestCustomer.open(run.url, competingOrders)),
+    // The customer only polls, which proves that the shop finishes each order by itself.
+    customer: () =>
+      (customer ??= TestCustomer.open(run.url, { ...competingOrders, ...watchful, whilePending: 'poll' })),
   };
 }

@@ -82,8 +82,7 @@ class Auditor {
       return;
     }
     const shown = String(reply.body['status']);
-    if (shown !== status)
-      this.found.changed.push(`${deal.toString()} was ${status}, and is ${shown}`);
+    if (shown !== status) this.found.changed.push(`${deal.toString()} was ${status}, and is ${shown}`);
     if ('items' in body) add(this.storedOrders, payer.id, 1);
     if (shown === 'CONFIRMED') this.book(deal, reply.body);
     if (this.onlyReads || this.lostAccounts.has(payer)) return;
@@ -93,9 +92,7 @@ class Auditor {
         `a retry of ${deal.toString()} gives ${describeReply(again)} ${again.location}`,
       );
     else if (statusOfPost(again) !== shown)
-      this.found.changed.push(
-        `${deal.toString()} is ${shown}, and a retry gives ${describeReply(again)}`,
-      );
+      this.found.changed.push(`${deal.toString()} is ${shown}, and a retry gives ${describeReply(again)}`);
   }
 
   async checkAccount(account: Account): Promise<void> {

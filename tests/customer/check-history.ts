@@ -24,7 +24,10 @@ export interface CheckedHistory extends Judgement {
  *
  * @param onlyReads skips the logins and does not resend the deals. After a loss, a deal needs the resend for an outcome.
  */
-export async function checkHistory(customer: TestCustomer, { onlyReads = false } = {}): Promise<CheckedHistory> {
+export async function checkHistory(
+  customer: TestCustomer,
+  { onlyReads = false } = {},
+): Promise<CheckedHistory> {
   const deals = await customer.settle();
   await forEachInParallel(deals, async (deal) => {
     if (deal.path !== undefined) await deal.payer.connection.insist({ path: deal.path, headers: strong });
@@ -34,7 +37,9 @@ export async function checkHistory(customer: TestCustomer, { onlyReads = false }
     if (!onlyReads) await connection.logIn();
     await connection.insist({ path: `/api/accounts/${id}`, headers: strong });
   }
-  const skus = new Set(deals.flatMap(({ body }) => ('items' in body ? body.items.map(({ sku }) => sku) : [])));
+  const skus = new Set(
+    deals.flatMap(({ body }) => ('items' in body ? body.items.map(({ sku }) => sku) : [])),
+  );
   for (const sku of skus) await customer.visitor.insist({ path: `/api/products/${sku}`, headers: strong });
 
   const { history } = customer;
@@ -42,6 +47,12 @@ export async function checkHistory(customer: TestCustomer, { onlyReads = false }
   if (judgement.violations.length === 0) return { ...judgement, findings: [] };
   const again = `Judge this history again: npm run crash -- --judge ${save(history)}`;
   return { ...judgement, findings: [...describeJudgement(judgement, history), again] };
+}
+
+/** Call this after a repair. It may have changed the outcomes of these deals. */
+export function noteRepairs({ history }: TestCustomer, ids: readonly string[]): void {
+  const nowMs = performance.now();
+  for (const id of ids) history.events.push({ kind: 'repair', id, startedAtMs: nowMs, endedAtMs: nowMs });
 }
 
 /** Describes the first violation of each kind, because one fault usually makes many reads wrong. */
@@ -53,7 +64,9 @@ export function describeJudgement({ violations }: Judgement, history: History): 
   return violations.flatMap((violation, index) => {
     if (kinds.indexOf(kinds[index]) !== index) return [];
     const further = kinds.filter((kind) => kind === kinds[index]).length - 1;
-    return describeViolation(violation, history) + (further === 0 ? '' : `\n… and ${further} more of this kind`);
+    return (
+      describeViolation(violation, history) + (further === 0 ? '' : `\n… and ${further} more of this kind`)
+    );
   });
 }
 

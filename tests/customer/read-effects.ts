@@ -16,7 +16,10 @@ const levels = [
  * Reads all that a deal changes at every consistency level: the payer's account, the products, the shipment, and the
  * deal itself. Nothing is retried, and nothing is judged here. The reads only add to the history.
  */
-export async function readEffects(deal: Deal, plan: Pick<Plan, 'readsEffects' | 'readsShipments'>): Promise<void> {
+export async function readEffects(
+  deal: Deal,
+  plan: Pick<Plan, 'readsEffects' | 'readsShipments'>,
+): Promise<void> {
   if (!plan.readsEffects) return;
   const { payer, body, path, id, key, answers } = deal;
   const isOrder = 'items' in body;

@@ -119,10 +119,13 @@ export class Faults {
       ({ available }) => available >= 10_000,
     )!;
     const loser = await TestCustomer.open(url, { ...customerPlan, skus: [sku], allowsLosses: true });
+    const startedAtMs = performance.now();
     await this.servers.untilReplicated();
     await this.loseUnreplicatedWrites(primary, loser);
-    await this.runner.verify(await loser.settle());
-    await loser.requireCorrectBooks();
+    loser.history.events.push({ kind: 'loss', startedAtMs, endedAtMs: performance.now() });
+    await loser.settle();
+    await this.runner.verify(loser);
+    await this.runner.audit(loser, { onlyReads: false });
   }
 
   /**

@@ -1,8 +1,7 @@
 /** Runs a user's commands in one state folder while a customer orders, and checks the shop after the commands. */
 import assert from 'node:assert/strict';
 import { violatingGids } from '#client/repair-all.js';
-import { correctBooks } from '../../customer/audit.js';
-import type { Deal } from '../../customer/deal.js';
+import { checkHistory, noteRepairs } from '../../customer/check-history.js';
 import { allDeals } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { waitUntil } from '../../e2e/wait-until.js';
@@ -29,8 +28,6 @@ export class Runner {
   readonly readOnly = new Set<number>();
   /** The output of the latest command, such as `up` or `evolve`, that may tell the user which commands to run next. */
   latest: Output = { exitCode: 0, text: '' };
-  /** The ids of the 3PC transactions that were repaired. A repair may change the outcome that the customer was told. */
-  readonly repaired = new Set<string>();
 
   private constructor(readonly folder: UsedFolder) {}
 
@@ -115,7 +112,7 @@ export class Runner {
     for (const data of this.customers.keys())
       assert.ok(named.includes(data), `no advice leads to the data of stage ${data}`);
     if (customer !== undefined) await this.sell(customer);
-    await this.verify(customer?.deals ?? []);
+    await this.verify(customer);
     if (customer !== undefined) await this.audit(customer);
   }
 
@@ -123,23 +120,22 @@ export class Runner {
    * Asserts that `verify` passes. The docs allow 3PC to diverge when processes fail, so violations that concern only
    * 3PC transactions are repaired first.
    */
-  async verify(deals: readonly Deal[]): Promise<void> {
+  async verify(customer: TestCustomer | undefined): Promise<void> {
+    const deals = customer?.deals ?? [];
     let verdict = await this.folder.shop.verify('--wait', '30');
     const gids = violatingGids(verdict);
     const mayDiverge = (gid: string): boolean =>
       this.stage === 10 && deals.some(({ id, body }) => id === gid && body.protocol === '3pc');
     if (gids.length > 0 && gids.every(mayDiverge)) {
       assert.equal((await this.folder.tristate('transaction repair --all')).exitCode, 0);
-      for (const gid of gids) this.repaired.add(gid);
+      noteRepairs(customer!, gids);
       verdict = await this.folder.shop.verify('--wait', '30');
     }
     assert.ok(verdict.ok, `verify has failed: ${JSON.stringify(verdict.laws.filter(({ ok }) => !ok))}`);
   }
 
   async audit(customer: TestCustomer, options = { onlyReads: true }): Promise<void> {
-    const found = await customer.audit(options);
-    const changed = found.changed.filter((text) => ![...this.repaired].some((gid) => text.includes(gid)));
-    assert.deepEqual({ ...found, changed }, correctBooks);
+    assert.deepEqual((await checkHistory(customer, options)).findings, []);
   }
 
   private async sell(customer: TestCustomer): Promise<void> {

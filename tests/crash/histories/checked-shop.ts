@@ -75,7 +75,12 @@ export class CheckedShop {
   async sql(server: string, database: string, text: string): Promise<Record<string, string>[]> {
     const port = this.run.processes.find(({ name }) => name === server)?.port;
     if (port === undefined) throw new Error(`${server} does not run`);
-    return asSuperuser(this.bench.shop.state, port, async (client) => (await client.query(text)).rows, database);
+    return asSuperuser(
+      this.bench.shop.state,
+      port,
+      async (client) => (await client.query(text)).rows,
+      database,
+    );
   }
 
   /** Waits until all processes are ready, and each cluster has a primary and all its replicas. Returns the clusters. */
@@ -87,7 +92,9 @@ export class CheckedShop {
       const clusters = await this.control.database.pollAll();
       missing = [
         ...this.namesOf(/./).filter((name) => !ready.includes(name)),
-        ...(clusters?.filter((cluster) => !isSteady(cluster)).map(({ name }) => `the cluster ${name}`) ?? ['the clusters']),
+        ...(clusters?.filter((cluster) => !isSteady(cluster)).map(({ name }) => `the cluster ${name}`) ?? [
+          'the clusters',
+        ]),
       ];
       return missing.length === 0 ? clusters : undefined;
     };
@@ -111,5 +118,9 @@ export class CheckedShop {
 }
 
 function isSteady({ phase, primary, members }: Cluster): boolean {
-  return phase === 'steady' && members.every(({ name, role }) => role === (name === primary ? 'primary' : 'replica')) && primary !== null;
+  return (
+    phase === 'steady' &&
+    members.every(({ name, role }) => role === (name === primary ? 'primary' : 'replica')) &&
+    primary !== null
+  );
 }

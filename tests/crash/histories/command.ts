@@ -16,10 +16,12 @@ export async function checkHistories(minutes: number, firstSeed: number, json: b
   const progress = newProgress({ stream: process.stderr });
   const endMs = performance.now() + minutes * 60_000;
   const reports: RoundReport[] = [];
-  const isDone = (rounds: number): boolean => rounds === roundsPerShop || (rounds > 0 && performance.now() > endMs);
+  const isDone = (rounds: number): boolean =>
+    rounds === roundsPerShop || (rounds > 0 && performance.now() > endMs);
   for (let seed = firstSeed; performance.now() < endMs; seed += 1)
     reports.push(...(await playRounds({ seed, progress, isDone })));
-  const sum = (pick: (report: RoundReport) => number): number => reports.reduce((total, one) => total + pick(one), 0);
+  const sum = (pick: (report: RoundReport) => number): number =>
+    reports.reduce((total, one) => total + pick(one), 0);
   const names = Object.keys(reports[0].counts) as (keyof RoundReport['counts'])[];
   const totals = {
     rounds: reports.length,

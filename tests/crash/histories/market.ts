@@ -79,7 +79,8 @@ export class Market {
     const { choices } = this;
     while (!this.stopping.signal.aborted) {
       await delay(choices.below(2 * changeIntervalMs));
-      if (choices.chance(0.3)) await this.changePrice(choices.pick(this.skus.slice(0, -1).slice(-offeredProducts)));
+      if (choices.chance(0.3))
+        await this.changePrice(choices.pick(this.skus.slice(0, -1).slice(-offeredProducts)));
       else await this.createProduct(choices.pick([3, 8, 100_000]));
     }
   }
@@ -99,7 +100,13 @@ export class Market {
     const rows = await shop.sql(this.inventoryPrimary, database, update).catch(() => []);
     const period = { startedAtMs, endedAtMs: performance.now() };
     // The superuser's session does not wait for replicas, so a failover may lose the price in every mode.
-    this.customer.history.events.push({ kind: 'price', sku, priceMinor, isCertain: rows.length > 0, ...period });
+    this.customer.history.events.push({
+      kind: 'price',
+      sku,
+      priceMinor,
+      isCertain: rows.length > 0,
+      ...period,
+    });
   }
 
   private drawPrice(): number {

@@ -4,7 +4,7 @@ import type { Progress } from '#bootstrap/progress.mjs';
 import type { Cluster, SynchronousMode } from '#client/database-client.js';
 import { repairAll } from '#client/repair-all.js';
 import { withShop } from '../../../bench/shop/with-shop.js';
-import { checkHistory, type CheckedHistory } from '../../customer/check-history.js';
+import { checkHistory, noteRepairs, type CheckedHistory } from '../../customer/check-history.js';
 import { richAccounts, watchful } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { waitUntil } from '../../e2e/wait-until.js';
@@ -80,7 +80,12 @@ class Rounds {
     const inventory = before.find(({ name }) => name === 'inventory') ?? before[0];
     const market = new Market(shop, customer, this.choices, inventory.primary!);
     await market.open();
-    const safeUntilMs = await this.disturb(before, troubles).finally(() => market.close());
+    let safeUntilMs: number;
+    try {
+      safeUntilMs = await this.disturb(before, troubles);
+    } finally {
+      await market.close();
+    }
     await this.heal();
     const failovers = countEpochs(await shop.untilWhole()) - countEpochs(before);
     const mayHaveLost = failovers > 0 && mode === 'none';
@@ -94,7 +99,14 @@ class Rounds {
     // The next history would not contain the loss that explains a `session-lost`.
     if (mayHaveLost) for (const { connection } of customer.accounts) connection.dropSession();
     const title = `synchronous ${mode}: ${troubles.map(({ text }) => text).join('; ')}`;
-    return { title, failovers, repairs, isDamaged, counts: checked.counts, findings: [...findings, ...checked.findings] };
+    return {
+      title,
+      failovers,
+      repairs,
+      isDamaged,
+      counts: checked.counts,
+      findings: [...findings, ...checked.findings],
+    };
   }
 
   private async prepare(mode: SynchronousMode): Promise<Cluster[]> {
@@ -139,25 +151,32 @@ class Rounds {
 
   private doubtPrices(): void {
     const { events } = this.customer.history;
-    for (const [index, event] of events.entries()) if (event.kind === 'price') events[index] = { ...event, isCertain: false };
+    for (const [index, event] of events.entries())
+      if (event.kind === 'price') events[index] = { ...event, isCertain: false };
   }
 
   /**
    * Repairs the transactions that violate an invariant. The manual admits such damage in two cases: 3PC may diverge, and
    * an asynchronous failover of one cluster out of several may lose a part of a transaction.
    */
-  private async repair(mayHaveLost: boolean): Promise<Pick<RoundReport, 'repairs' | 'isDamaged' | 'findings'>> {
+  private async repair(
+    mayHaveLost: boolean,
+  ): Promise<Pick<RoundReport, 'repairs' | 'isDamaged' | 'findings'>> {
     const { shop, customer } = this;
     const broken = await brokenInvariants(shop.control);
     if (broken.length === 0) return { repairs: 0, isDamaged: false, findings: [] };
-    const startedAtMs = performance.now();
     const { repairs, violated } = await repairAll(shop.control);
-    const period = { startedAtMs, endedAtMs: performance.now() };
-    for (const { gid } of repairs) customer.history.events.push({ kind: 'repair', id: gid, ...period });
-    const is3pc = (gid: string): boolean => customer.deals.some(({ id, body }) => id === gid && body.protocol === '3pc');
+    noteRepairs(
+      customer,
+      repairs.map(({ gid }) => gid),
+    );
+    const is3pc = (gid: string): boolean =>
+      customer.deals.some(({ id, body }) => id === gid && body.protocol === '3pc');
     const isAdmitted =
       (mayHaveLost && shop.configuration.layout === 'separate') || repairs.every(({ gid }) => is3pc(gid));
-    const findings = isAdmitted ? [] : broken.map(({ name, actual }) => `broken invariant: ${name}: ${actual}`);
+    const findings = isAdmitted
+      ? []
+      : broken.map(({ name, actual }) => `broken invariant: ${name}: ${actual}`);
     return { repairs: repairs.length, isDamaged: violated.length > 0, findings };
   }
 }

@@ -17,7 +17,17 @@ const stepGroups = {
   'pre-commits': ['pre-commit'],
   records: ['execute', 'begin', 'decision', 'end'],
 };
-const victims = ['none', 'primary', 'instance', 'coordinators', 'redis', 'replica', 'primary', 'service', 'nginx'] as const;
+const victims = [
+  'none',
+  'primary',
+  'instance',
+  'coordinators',
+  'redis',
+  'replica',
+  'primary',
+  'service',
+  'nginx',
+] as const;
 /** Longer than the deadline of an order, and than the lease of a primary. */
 export const troubleMs = 6_000;
 
@@ -72,7 +82,8 @@ export class Troubles {
     const database = this.shop.control.database.of(name || undefined);
     return {
       text: `lag of ${lagMs} ms on ${replicas.map((replica) => replica.name).join(', ')}`,
-      begin: () => Promise.all(replicas.map((replica) => database.addLag(replica.name, lagMs, 2 * troubleMs))),
+      begin: () =>
+        Promise.all(replicas.map((replica) => database.addLag(replica.name, lagMs, 2 * troubleMs))),
     };
   }
 
@@ -102,10 +113,13 @@ export class Troubles {
     const { choices, shop } = this;
     const victim = this.victims.draw();
     if (victim === 'primary' && choices.chance(0.2)) {
-      const begin = (): Promise<unknown> => shop.control.database.of(cluster || undefined).failOver(undefined);
+      const begin = (): Promise<unknown> =>
+        shop.control.database.of(cluster || undefined).failOver(undefined);
       return [{ text: `planned failover of ${primary}`, begin }];
     }
-    const instance = choices.pick(shop.namesOf(/^(monolith|order|inventory|account|shipping|coordinator)-\d+$/));
+    const instance = choices.pick(
+      shop.namesOf(/^(monolith|order|inventory|account|shipping|coordinator)-\d+$/),
+    );
     const names = {
       none: [],
       primary: [primary!],
@@ -118,7 +132,8 @@ export class Troubles {
     }[victim];
     const verb = victim === 'nginx' ? 'kill' : choices.pick(['kill', 'kill', 'pause'] as const);
     const forMs = victim === 'primary' ? troubleMs : choices.pick([1_000, 4_000]);
-    const begin = (): Promise<unknown> => Promise.all(names.map((name) => shop.launcher.begin(name, { verb, forMs })));
+    const begin = (): Promise<unknown> =>
+      Promise.all(names.map((name) => shop.launcher.begin(name, { verb, forMs })));
     return names.length === 0 ? [] : [{ text: `${verb} ${names.join(', ')} for ${forMs} ms`, begin }];
   }
 }

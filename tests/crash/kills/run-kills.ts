@@ -1,6 +1,7 @@
 import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
 import { findLiveRun } from '#launcher/run-record.js';
 import type { StateFolder } from '#launcher/state-folder.js';
+import { checkHistory } from '../../customer/check-history.js';
 import { competingOrders, poorMinor, richMinor } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { waitUntil } from '../../e2e/wait-until.js';
@@ -81,7 +82,8 @@ export class Kills {
     await becomeWhole(shop);
     const deals = await customer.settle();
     const books = await readBooks(this.state, shop.processes());
-    const violations = compareBooks(deals, this.prices, books);
+    const { findings } = await checkHistory(customer, { onlyReads: true });
+    const violations = [...compareBooks(deals, this.prices, books), ...findings];
     const count = (status: string): number =>
       deals.slice(-ordersPerKill).filter((deal) => deal.status === status).length;
     const [confirmed, rejected] = [count('CONFIRMED'), count('REJECTED')];

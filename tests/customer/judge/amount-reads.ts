@@ -2,7 +2,7 @@
 import { Timeline } from '#protocols/consistency/timeline.js';
 import { sessionOf, type Exchange, type History } from '../history.js';
 import type { Amount, Change } from './amount.js';
-import { ruledOutFor } from './guarantees.js';
+import { isReplicaAhead, ruledOutFor } from './guarantees.js';
 import { valueOf } from './list-amounts.js';
 import { isFinal } from './told-deals.js';
 import type { Violation } from './violation.js';
@@ -19,6 +19,8 @@ interface Knowledge {
   readonly learned: ReadonlyMap<Change, Learned>;
   /** The latest moment that a read of the session must have shown, for each time. */
   readonly shownMoments: Timeline;
+  /** The changes that a read of the session has shown before their outcome was reported, with that read. */
+  readonly shown: Map<Change, Exchange>;
   lastRead?: Exchange;
 }
 
@@ -34,16 +36,25 @@ export function judgeAmountReads(
   let reads = 0;
   for (const read of exchanges) {
     const amount = read.method === 'GET' ? amounts.get(read.path) : undefined;
-    const value = amount && (read.path.startsWith('/api/shipments/') ? shipmentValue(read, amount) : valueOf(read));
+    const value =
+      amount && (read.path.startsWith('/api/shipments/') ? shipmentValue(read, amount) : valueOf(read));
     if (amount === undefined || value === undefined) continue;
     reads += 1;
     const name = `${sessionOf(read)} ${read.path}`;
-    const knowledge = knowledges.get(name) ?? { learned: listLearned(amount, sessionOf(read)), shownMoments: new Timeline() };
+    const knowledge = knowledges.get(name) ?? {
+      learned: listLearned(amount, sessionOf(read)),
+      shownMoments: new Timeline(),
+      shown: new Map(),
+    };
     knowledges.set(name, knowledge);
     const { fromMs, known } = requirementOf(read, knowledge);
     const momentMs = amount.findMoment(value, fromMs, read.endedAtMs, (change) => known.has(change));
     if (momentMs === undefined) violations.push(explain(read, value, amount, knowledge, { fromMs, known }));
-    else if (read.gotToken) knowledge.shownMoments.advance(read.endedAtMs, momentMs);
+    else if (read.gotToken) {
+      knowledge.shownMoments.advance(read.endedAtMs, momentMs);
+      for (const change of amount.listShown(value, momentMs, read.endedAtMs))
+        if (!knowledge.shown.has(change)) knowledge.shown.set(change, read);
+    }
     knowledge.lastRead = read;
   }
   return { violations, reads };
@@ -64,7 +75,8 @@ function listLearned({ changes }: Amount, session: string): Map<Change, Learned>
     const stored = deal?.reports.filter((report) => isFinal(report) && report.path !== undefined);
     const told = stored?.map(({ exchange }) => exchange) ?? change.exchanges;
     const exchange = told.find((one) => one.gotToken && isOfSession(one));
-    if (exchange !== undefined) learned.set(change, { exchange, isOwnWrite: deal?.attempts.some(isOfSession) ?? true });
+    if (exchange !== undefined)
+      learned.set(change, { exchange, isOwnWrite: deal?.attempts.some(isOfSession) ?? true });
   }
   return learned;
 }
@@ -76,7 +88,7 @@ interface Requirement {
   readonly known: ReadonlySet<Change>;
 }
 
-function requirementOf(read: Exchange, { learned, shownMoments }: Knowledge): Requirement {
+function requirementOf(read: Exchange, { learned, shownMoments, shown }: Knowledge): Requirement {
   const ruledOut = ruledOutFor(read);
   const known = new Set<Change>();
   if (ruledOut.includes('stale')) return { fromMs: read.startedAtMs, known };
@@ -87,6 +99,9 @@ function requirementOf(read: Exchange, { learned, shownMoments }: Knowledge): Re
     known.add(change);
     fromMs = Math.max(fromMs, change.startedAtMs);
   }
+  if (ruledOut.includes('monotonic'))
+    for (const [change, earlier] of shown)
+      if (earlier.endedAtMs <= read.startedAtMs && !isReplicaAhead(earlier, read)) known.add(change);
   return { fromMs, known };
 }
 
@@ -102,10 +117,16 @@ function explain(
     .filter((change) => known.has(change) || change.settledAtMs <= fromMs)
     .sort((one, other) => one.settledAtMs - other.settledAtMs)
     .slice(-maxShownChanges);
-  const evidence = missed.flatMap((change) => [...change.exchanges, learned.get(change)?.exchange ?? []].flat());
+  const evidence = missed.flatMap((change) =>
+    [...change.exchanges, learned.get(change)?.exchange ?? []].flat(),
+  );
   const text =
     shownMs === undefined
       ? `No state of ${read.path} agrees with the value of the last read.`
       : `The last read shows an older state of ${read.path} than the level ${read.consistency} allows.`;
-  return { rule: 'wrong-amount', text, exchanges: [...evidence, ...(lastRead === undefined ? [] : [lastRead]), read] };
+  return {
+    rule: 'wrong-amount',
+    text,
+    exchanges: [...evidence, ...(lastRead === undefined ? [] : [lastRead]), read],
+  };
 }

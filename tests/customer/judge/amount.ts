@@ -62,7 +62,12 @@ export class Amount {
    *
    * @param isKnown true for a change whose outcome the value must show, even at a moment before it was settled
    */
-  findMoment(value: number, fromMs: number, untilMs: number, isKnown: (change: Change) => boolean): number | undefined {
+  findMoment(
+    value: number,
+    fromMs: number,
+    untilMs: number,
+    isKnown: (change: Change) => boolean,
+  ): number | undefined {
     for (const { fromMs: atMs, settled, unsettled } of this.during(fromMs, untilMs)) {
       let rest = value - settled;
       const optional: number[] = [];
@@ -70,9 +75,22 @@ export class Amount {
         if (isKnown(change)) rest -= change.isKept ? change.delta : 0;
         else if (change.isVisible) optional.push(change.delta);
       }
-      if (unsettled.some(({ isDoubtful }) => isDoubtful) || isSumOfSome(rest, optional)) return Math.max(atMs, fromMs);
+      if (unsettled.some(({ isDoubtful }) => isDoubtful) || isSumOfSome(rest, optional))
+        return Math.max(atMs, fromMs);
     }
     return undefined;
+  }
+
+  /** Returns the unsettled changes of confirmed deals without which no moment of the period explains `value`. */
+  listShown(value: number, fromMs: number, untilMs: number): Change[] {
+    const [{ unsettled }] = this.during(fromMs, fromMs);
+    return unsettled.filter((change) => {
+      if (!change.isKept || change.isDoubtful) return false;
+      const isKnown = (other: Change): boolean => other === change;
+      // If the change is absent, the other changes alone add up to `value`.
+      const untilSettledMs = Math.min(untilMs, change.settledAtMs);
+      return this.findMoment(value + change.delta, fromMs, untilSettledMs - 1e-6, isKnown) === undefined;
+    });
   }
 
   /** Returns the lowest amount that can have been available to `deal` in the period. */
@@ -80,7 +98,9 @@ export class Amount {
     let min = Infinity;
     for (const { settled, unsettled } of this.during(fromMs, untilMs)) {
       if (unsettled.some(({ isDoubtful }) => isDoubtful)) return -Infinity;
-      const taken = unsettled.filter((change) => change.deal !== deal && change.isReserved && change.delta < 0);
+      const taken = unsettled.filter(
+        (change) => change.deal !== deal && change.isReserved && change.delta < 0,
+      );
       min = Math.min(min, settled + sum(taken.map(({ delta }) => delta)));
     }
     return min;
@@ -98,7 +118,8 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((total, numbe
 
 function isSumOfSome(target: number, numbers: readonly number[]): boolean {
   const isInRange =
-    target >= sum(numbers.filter((number) => number < 0)) && target <= sum(numbers.filter((number) => number > 0));
+    target >= sum(numbers.filter((number) => number < 0)) &&
+    target <= sum(numbers.filter((number) => number > 0));
   if (!isInRange || numbers.length === 0 || numbers.length > maxCombinedChanges) return isInRange;
   const [first, ...others] = numbers;
   return isSumOfSome(target, others) || isSumOfSome(target - first, others);

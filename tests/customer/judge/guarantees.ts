@@ -11,3 +11,16 @@ export function ruledOutFor({ consistency = 'eventual', sentToken, path }: Excha
   if (strategy === 'primary' || !sentToken) return isOwnData && showsOwnWrites ? ['stale'] : [];
   return ruledOut[level];
 }
+
+/** The manual admits that a replica can show a commit "a moment" before the primary does. This is the limit of a moment. */
+const maxReplicaLeadMs = 1_000;
+
+/** True if `later` may come from the primary, a moment after `earlier` came from a replica. */
+export function isReplicaAhead(earlier: Exchange, later: Exchange): boolean {
+  return (
+    earlier.method === 'GET' &&
+    earlier.readFrom !== later.readFrom &&
+    later.lagMs === 0 &&
+    later.startedAtMs - earlier.endedAtMs < maxReplicaLeadMs
+  );
+}

@@ -31,11 +31,18 @@ export function judge(history: History): Judgement {
   const violations = [
     ...amountReads.violations,
     ...judgeStatuses(deals),
-    ...deals.flatMap((deal) => [...judgeDeal(deal), ...judgeRefusal(deal, amounts, history), ...judgePrices(deal, history)]),
+    ...deals.flatMap((deal) => [
+      ...judgeDeal(deal),
+      ...judgeRefusal(deal, amounts, history),
+      ...judgePrices(deal, history),
+    ]),
     ...history.exchanges.flatMap((exchange) => judgeError(exchange, amounts, history)),
   ];
-  const endOf = ({ exchanges }: Violation): number => Math.max(...exchanges.map(({ endedAtMs }) => endedAtMs));
-  const dealReads = deals.flatMap(({ reports }) => reports).filter(({ exchange }) => exchange.method === 'GET');
+  const endOf = ({ exchanges }: Violation): number =>
+    Math.max(...exchanges.map(({ endedAtMs }) => endedAtMs));
+  const dealReads = deals
+    .flatMap(({ reports }) => reports)
+    .filter(({ exchange }) => exchange.method === 'GET');
   return {
     violations: violations.sort((one, other) => endOf(one) - endOf(other)),
     counts: {

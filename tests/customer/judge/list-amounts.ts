@@ -23,7 +23,8 @@ export function listAmounts(history: History, deals: readonly ToldDeal[]): Map<s
   const amounts = new Map<string, Amount>();
   for (const [path, opening] of listOpenings(history, changes))
     amounts.set(path, new Amount([opening, ...(changes.get(path) ?? [])]));
-  for (const [path, list] of changes) if (path.startsWith('/api/shipments/')) amounts.set(path, new Amount(list));
+  for (const [path, list] of changes)
+    if (path.startsWith('/api/shipments/')) amounts.set(path, new Amount(list));
   return amounts;
 }
 
@@ -65,17 +66,24 @@ function changesOf(deal: ToldDeal): [path: string, Change][] {
   const shipment = outcome?.path?.replace('/api/orders/', '/api/shipments/');
   return [
     [`/api/accounts/${payerId}`, { ...payment, isDoubtful, delta: -Number(totalMinor ?? 0) }],
-    ...body.items.map(({ sku, quantity }): [string, Change] => [`/api/products/${sku}`, { ...change, delta: -quantity }]),
+    ...body.items.map(({ sku, quantity }): [string, Change] => [
+      `/api/products/${sku}`,
+      { ...change, delta: -quantity },
+    ]),
     ...(shipment === undefined ? [] : [[shipment, { ...change, delta: 1 }] as [string, Change]]),
   ];
 }
 
 /** An amount opens with its creation, or with a strong read that has ended before the first deal began. */
-function listOpenings(history: History, changes: ReadonlyMap<string, readonly Change[]>): Map<string, Change> {
+function listOpenings(
+  history: History,
+  changes: ReadonlyMap<string, readonly Change[]>,
+): Map<string, Change> {
   const openings = listCreations(history);
   for (const exchange of history.exchanges) {
     const { path, consistency, status, endedAtMs } = exchange;
-    const isOpening = consistency === 'strong' && status === 200 && /^\/api\/(accounts|products)\//.test(path);
+    const isOpening =
+      consistency === 'strong' && status === 200 && /^\/api\/(accounts|products)\//.test(path);
     if (!isOpening || openings.has(path)) continue;
     if (changes.get(path)?.some(({ startedAtMs }) => startedAtMs < endedAtMs) === true) continue;
     // Nothing is known about the time before this read, which a replica or the cache may still show.
@@ -93,13 +101,16 @@ function listCreations({ exchanges, events }: History): Map<string, Change> {
   for (const exchange of exchanges) {
     const { path, body, customer } = exchange;
     if (path === '/api/accounts') append(attemptsByPath, `${path}/${accountIds.get(customer)}`, exchange);
-    if (path === '/control/products') append(attemptsByPath, `/api/products/${String(body?.['sku'])}`, exchange);
+    if (path === '/control/products')
+      append(attemptsByPath, `/api/products/${String(body?.['sku'])}`, exchange);
   }
   const creations = new Map<string, Change>();
   for (const [path, attempts] of attemptsByPath) {
     const [{ body, startedAtMs }] = attempts;
     // `owner-taken` and `sku-taken` acknowledge an earlier attempt whose response was lost.
-    const acknowledged = attempts.find(({ status, code }) => status === 201 || code?.endsWith('-taken') === true);
+    const acknowledged = attempts.find(
+      ({ status, code }) => status === 201 || code?.endsWith('-taken') === true,
+    );
     const settledAtMs = acknowledged?.endedAtMs ?? Infinity;
     const mayBeLost = events.some(
       (event) => event.kind === 'loss' && startedAtMs < event.endedAtMs && settledAtMs > event.startedAtMs,

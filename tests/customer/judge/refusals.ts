@@ -58,7 +58,8 @@ export function judgePrices(deal: ToldDeal, history: History): Violation[] {
   const { outcome, startedAtMs, attempts } = deal;
   if (outcome?.status !== 'CONFIRMED' || deal.doubtfulUntilMs !== undefined) return [];
   const wrong = (outcome.view['items'] as PricedItem[] | undefined)?.find(
-    ({ sku, priceMinor }) => pricesOf(sku, startedAtMs, outcome.exchange.endedAtMs, history)?.has(priceMinor) === false,
+    ({ sku, priceMinor }) =>
+      pricesOf(sku, startedAtMs, outcome.exchange.endedAtMs, history)?.has(priceMinor) === false,
   );
   if (wrong === undefined) return [];
   const text = `${wrong.sku} did not cost ${wrong.priceMinor} at any moment of the order.`;
@@ -66,7 +67,12 @@ export function judgePrices(deal: ToldDeal, history: History): Violation[] {
 }
 
 /** Returns the prices that a product can have had in a period. Undefined if the history has not created the product. */
-function pricesOf(sku: string, fromMs: number, untilMs: number, { exchanges, events }: History): Set<number> | undefined {
+function pricesOf(
+  sku: string,
+  fromMs: number,
+  untilMs: number,
+  { exchanges, events }: History,
+): Set<number> | undefined {
   const created = exchanges.find(({ path, body }) => path === '/control/products' && body?.['sku'] === sku);
   if (created === undefined) return undefined;
   const prices = new Set([Number(created.body?.['priceMinor'])]);
@@ -80,15 +86,22 @@ function pricesOf(sku: string, fromMs: number, untilMs: number, { exchanges, eve
 }
 
 /** Judges the errors that concern no particular deal. */
-export function judgeError(exchange: Exchange, amounts: Amounts, { exchanges, events }: History): Violation[] {
+export function judgeError(
+  exchange: Exchange,
+  amounts: Amounts,
+  { exchanges, events }: History,
+): Violation[] {
   const { status, code, sessionSinceMs, startedAtMs, endedAtMs, accountId, customer } = exchange;
-  if (status === 500) return [{ rule: 'internal-error', text: 'Status 500 means a bug.', exchanges: [exchange] }];
+  if (status === 500)
+    return [{ rule: 'internal-error', text: 'Status 500 means a bug.', exchanges: [exchange] }];
   if (code === 'session-lost') {
     const isTrue = events.some(
       (event) => event.kind === 'loss' && event.startedAtMs < endedAtMs && event.endedAtMs > sessionSinceMs,
     );
     if (isTrue) return [];
-    const source = exchanges.findLast((one) => one.customer === customer && one.gotToken && one.endedAtMs < startedAtMs);
+    const source = exchanges.findLast(
+      (one) => one.customer === customer && one.gotToken && one.endedAtMs < startedAtMs,
+    );
     const text = 'No failover can have lost a write during this session.';
     return [{ rule: 'false-refusal', text, exchanges: [source ?? exchange, exchange] }];
   }

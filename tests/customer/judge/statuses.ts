@@ -4,13 +4,11 @@
  */
 import { HistoryChecker } from '#protocols/consistency/history-checker.js';
 import { sessionOf, type Exchange } from '../history.js';
-import { ruledOutFor } from './guarantees.js';
+import { isReplicaAhead, ruledOutFor } from './guarantees.js';
 import type { Report, ToldDeal } from './told-deals.js';
 import type { Violation } from './violation.js';
 
 const versions = { ABSENT: 0, PENDING: 1, CONFIRMED: 2, REJECTED: 2 };
-/** The manual admits that a replica can show a commit "a moment" before the primary does. This is the limit of a moment. */
-const maxReplicaLeadMs = 1_000;
 
 export function judgeStatuses(deals: readonly ToldDeal[]): Violation[] {
   const checker = new HistoryChecker();
@@ -38,7 +36,9 @@ export function judgeStatuses(deals: readonly ToldDeal[]): Violation[] {
       .read({ session, key, version, startedAt, endedAt, server: exchange.readFrom ?? '' })
       .filter((anomaly) => ruledOutFor(exchange).includes(anomaly))
       // A session that has made or seen a lost write must get `session-lost`. Other readers are not told about a loss.
-      .filter((anomaly) => deal.doubtfulUntilMs === undefined || (anomaly !== 'stale' && anomaly !== 'inverted'));
+      .filter(
+        (anomaly) => deal.doubtfulUntilMs === undefined || (anomaly !== 'stale' && anomaly !== 'inverted'),
+      );
     if (anomalies.length === 0) continue;
     const newer = newerReports(deal, report);
     if (newer.every((earlier) => isReplicaAhead(earlier, exchange))) continue;
@@ -54,14 +54,4 @@ function newerReports({ reports }: ToldDeal, read: Report): Exchange[] {
     .filter(({ path, status }) => path === read.path && versions[status] > versions[read.status])
     .map(({ exchange }) => exchange)
     .filter(({ endedAtMs }) => endedAtMs <= read.exchange.startedAtMs);
-}
-
-/** True if `later` may come from the primary, a moment after `earlier` came from a replica. */
-function isReplicaAhead(earlier: Exchange, later: Exchange): boolean {
-  return (
-    earlier.method === 'GET' &&
-    earlier.readFrom !== later.readFrom &&
-    later.lagMs === 0 &&
-    later.startedAtMs - earlier.endedAtMs < maxReplicaLeadMs
-  );
 }

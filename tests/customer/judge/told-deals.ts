@@ -34,7 +34,13 @@ export interface ToldDeal {
 }
 
 /** The codes that promise that their request has written nothing (docs/reference/errors.md). */
-const noEffectCodes = ['no-primary', 'no-synchronous-replica', 'overloaded', 'injected-failure', 'too-many-orders'];
+const noEffectCodes = [
+  'no-primary',
+  'no-synchronous-replica',
+  'overloaded',
+  'injected-failure',
+  'too-many-orders',
+];
 /** A full coordinator rejects a deal with this code, and releases the key for another deal. */
 const releasesKey = 'too-many-orders';
 
@@ -92,7 +98,8 @@ function findOutcome(
   let doubtfulUntilMs: number | undefined;
   let outcome = reports.find(isFinal);
   for (const event of events.toSorted((one, other) => one.endedAtMs - other.endedAtMs)) {
-    const wasOpen = startedAtMs < event.endedAtMs && (outcome?.exchange.endedAtMs ?? Infinity) > event.startedAtMs;
+    const wasOpen =
+      startedAtMs < event.endedAtMs && (outcome?.exchange.endedAtMs ?? Infinity) > event.startedAtMs;
     const isRepaired = event.kind === 'repair' && reports.some(({ path }) => path?.endsWith(event.id));
     if (!(event.kind === 'loss' && wasOpen) && !isRepaired) continue;
     doubtfulUntilMs = event.endedAtMs;
@@ -104,7 +111,10 @@ function findOutcome(
 /** A replica may still show the state before a repair, so only the primary can end a doubt. */
 function isBeyondDoubt({ exchange }: Report, doubtfulUntilMs: number | undefined): boolean {
   if (doubtfulUntilMs === undefined) return true;
-  return exchange.startedAtMs > doubtfulUntilMs && (exchange.method === 'POST' || exchange.consistency === 'strong');
+  return (
+    exchange.startedAtMs > doubtfulUntilMs &&
+    (exchange.method === 'POST' || exchange.consistency === 'strong')
+  );
 }
 
 /** A key creates one deal, which has the requested contents, and whose final status never changes. */
@@ -115,7 +125,11 @@ export function judgeDeal(deal: ToldDeal): Violation[] {
   const changed = reports.find((report) => isFinal(report) && report.status !== outcome?.status);
   if (outcome !== undefined && changed !== undefined) {
     const text = `The customer was told ${outcome.status}, and later ${changed.status}.`;
-    violations.push({ rule: 'outcome-changed', text, exchanges: [attempts[0], outcome.exchange, changed.exchange] });
+    violations.push({
+      rule: 'outcome-changed',
+      text,
+      exchanges: [attempts[0], outcome.exchange, changed.exchange],
+    });
   }
   const stored = reports.filter(({ exchange, path }) => exchange.method === 'POST' && path !== undefined);
   const second = stored.find(({ path }) => path !== stored[0].path);
@@ -144,9 +158,14 @@ function hasRequestedContents(view: Json, { body, outcome }: ToldDeal): boolean 
     return view['toAccountId'] === body.toAccountId && view['amountMinor'] === body.amountMinor;
   const items = view['items'] as PricedItem[];
   const totalMinor = items.reduce((sum, { quantity, priceMinor }) => sum + quantity * priceMinor, 0);
-  const listOf = (list: OrderBody['items']): string => list.map(({ sku, quantity }) => [sku, quantity]).join();
+  const listOf = (list: OrderBody['items']): string =>
+    list.map(({ sku, quantity }) => [sku, quantity]).join();
   const firstTotalMinor = outcome?.status === 'CONFIRMED' ? outcome.view['totalMinor'] : totalMinor;
-  return listOf(items) === listOf(body.items) && view['totalMinor'] === totalMinor && firstTotalMinor === totalMinor;
+  return (
+    listOf(items) === listOf(body.items) &&
+    view['totalMinor'] === totalMinor &&
+    firstTotalMinor === totalMinor
+  );
 }
 
 export function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {

@@ -28,12 +28,15 @@ export function describeViolation({ rule, text, exchanges }: Violation, { events
     }),
   ].sort((one, other) => one.startedAtMs - other.startedAtMs);
   const seconds = (atMs: number): string => ((atMs - fromMs) / 1_000).toFixed(3).padStart(7);
-  const rows = lines.map(({ startedAtMs, endedAtMs, line }) => `${seconds(startedAtMs)} to ${seconds(endedAtMs)} s  ${line}`);
+  const rows = lines.map(
+    ({ startedAtMs, endedAtMs, line }) => `${seconds(startedAtMs)} to ${seconds(endedAtMs)} s  ${line}`,
+  );
   return [`${rule}: ${text}`, ...rows].join('\n');
 }
 
 function describeExchange(exchange: Exchange): string {
-  const { method, path, key, consistency, body, sentToken, status, code, answer, servedBy, readFrom } = exchange;
+  const { method, path, key, consistency, body, sentToken, status, code, answer, servedBy, readFrom } =
+    exchange;
   const request = [method, path, body && JSON.stringify(body), key && `key ${key.slice(0, 8)}`, consistency];
   const shown = ['status', 'balanceMinor', 'available']
     .filter((field) => status < 300 && answer[field] !== undefined)

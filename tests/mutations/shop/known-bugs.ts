@@ -11,6 +11,41 @@ export interface KnownBug {
 
 export const knownBugs: readonly KnownBug[] = [
   {
+    bug: 'answers: an order is CONFIRMED as soon as its own branch has committed',
+    file: 'services/order/adapters/orders.ts',
+    search: 'WHERE order_id = id) IS TRUE',
+    replacement: 'WHERE false) IS TRUE',
+    suite: 'tests/load/histories.test',
+  },
+  {
+    bug: 'answers: a synchronous failover loses sessions',
+    file: 'packages/database/consistency/current-wal.ts',
+    search: 'this.members.wasKeptWhole?.(ended) !== true',
+    replacement: 'location > end',
+    suite: 'tests/load/histories.test',
+  },
+  {
+    bug: 'answers: an order for a new product gets unknown-sku from a lagging replica',
+    file: 'services/inventory/adapters/products.ts',
+    search: 'this.primary.run(prices',
+    replacement: `((this.primary as import('#database/postgres/database.js').Database).members.replicas().at(-1) ?? this.primary).run(prices`,
+    suite: 'tests/load/histories.test',
+  },
+  {
+    bug: 'answers: an order for a new product gets unknown-sku from the cached prices',
+    file: 'services/order/domain/price-list.ts',
+    search: 'if (priceMinor !== undefined) this.known.set(sku, { priceMinor, atMs });',
+    replacement: 'this.known.set(sku, { priceMinor: priceMinor as number, atMs });',
+    suite: 'tests/load/histories.test',
+  },
+  {
+    bug: 'answers: a retry from a lost session gets 409',
+    file: 'packages/database/consistency/sessions.ts',
+    search: 'headers.isKeyedWrite !== true',
+    replacement: 'headers.bearer !== null',
+    suite: 'packages/database/consistency/session-loss.test',
+  },
+  {
     bug: 'one database: a product is sold once more than there is',
     file: 'services/inventory/adapters/stock-statements.ts',
     search: 'WHEN available < quantity THEN 3',

@@ -1,9 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isServed } from '#contract/console/latencies.js';
-import { classify, reportedAs } from '#contract/errors/outcome.js';
+import { reportedAs } from '#contract/errors/outcome.js';
 import { branchPrefix } from '#contract/internal-paths.js';
 import type { Traffic } from '../traffic/traffic.js';
-import { codeOfReply } from './problem-filter.js';
+import { isInstanceFault } from '../traffic/work-tally.js';
+import { classifyReply } from './problem-filter.js';
 
 /** Counts the requests of the public API by their outcome. */
 export function countRequests(fastify: FastifyInstance, traffic: Traffic): void {
@@ -16,7 +17,7 @@ export function countRequests(fastify: FastifyInstance, traffic: Traffic): void 
           traffic.abandoned += 1;
           return end('timeout');
         }
-        const result = classify({ status: reply.statusCode, code: codeOfReply.get(reply) });
+        const result = classifyReply(reply);
         end(reportedAs[result.outcome], isServed(result));
       });
     }
@@ -25,14 +26,11 @@ export function countRequests(fastify: FastifyInstance, traffic: Traffic): void 
 }
 
 /** Counts an answered request as work, if it belongs to the public API, or executes a branch at stage 9. */
-export function countWork(
-  { method, url }: FastifyRequest,
-  { statusCode, elapsedTime }: FastifyReply,
-  traffic: Traffic,
-): void {
+export function countWork({ method, url }: FastifyRequest, reply: FastifyReply, traffic: Traffic): void {
   const isBranch = url.startsWith(branchPrefix);
   if (!isBranch && !url.startsWith('/api/')) return;
   const isOrder =
-    (isBranch || (method === 'POST' && url === '/api/orders')) && [200, 201, 409].includes(statusCode);
-  traffic.countWork(statusCode >= 500 ? 'failure' : isOrder ? 'order' : 'other', elapsedTime);
+    (isBranch || (method === 'POST' && url === '/api/orders')) && [200, 201, 409].includes(reply.statusCode);
+  const isFault = isInstanceFault(classifyReply(reply));
+  traffic.countWork(isFault ? 'failure' : isOrder ? 'order' : 'other', reply.elapsedTime);
 }

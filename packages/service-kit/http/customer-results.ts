@@ -1,5 +1,7 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { isServed } from '#contract/console/latencies.js';
 import type { Metrics } from '../metrics/metrics.js';
+import { classifyReply } from './problem-filter.js';
 
 /** Replies whose status hides a failure: a transaction has missed its deadline, or a fault has aborted it. */
 export const failedReplies = new WeakSet<FastifyReply>();
@@ -24,5 +26,5 @@ export function countCustomerResults(fastify: FastifyInstance, { customerRequest
 }
 
 function isFailure(reply: FastifyReply): boolean {
-  return reply.statusCode >= 500 || reply.statusCode === 429 || failedReplies.has(reply);
+  return !isServed(classifyReply(reply)) || failedReplies.has(reply);
 }

@@ -22,7 +22,7 @@ import { requireDeclaredRoutes } from './declared-routes.js';
 import { disturbRequest, isWorkForCustomers } from './disturb-request.js';
 import type { Gate } from './gate.js';
 import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
-import { ProblemFilter, sendProblem, shedReplies } from './problem-filter.js';
+import { codeOfReply, ProblemFilter, sendProblem, shedReplies } from './problem-filter.js';
 import { beginRequestReads, followRequestReads } from './reading-hooks.js';
 import { validationPipe } from './validation.js';
 import { guardWrites, withoutPromise } from './write-guard.js';
@@ -136,7 +136,7 @@ function observeRequests(
       status: String(reply.statusCode),
     };
     metrics.httpServer.observe(labels, reply.elapsedTime / 1000);
-    if (isWorkForCustomers(request) && !shedReplies.has(reply)) workTally.countStatus(reply.statusCode);
+    if (isWorkForCustomers(request)) workTally.countStatus(reply.statusCode, codeOfReply.get(reply));
     if (!shedReplies.has(reply)) countWork(request, reply, metrics.traffic);
     next();
   });

@@ -7,6 +7,7 @@ import {
 } from '@nestjs/common';
 import { BaseExceptionFilter } from '@nestjs/core';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { classify, type Classification } from '#contract/errors/outcome.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Logger } from '../logging/logger.js';
@@ -58,6 +59,9 @@ export class ProblemFilter implements ExceptionFilter {
 export const shedReplies = new WeakSet<FastifyReply>();
 /** The code of each reply with a problem, which decides its outcome in the counters and spans. */
 export const codeOfReply = new WeakMap<FastifyReply, string>();
+
+export const classifyReply = (reply: FastifyReply): Classification =>
+  classify({ status: reply.statusCode, code: codeOfReply.get(reply) });
 
 export function sendProblem(reply: FastifyReply, problem: ErrorResponse): void {
   if (problem.code === 'overloaded') shedReplies.add(reply);

@@ -1,5 +1,11 @@
+import { classify, isWorthRetrying, type Classification } from '#contract/errors/outcome.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { WorkReport } from '#protocols/balancing/outlier-detector.js';
+
+/** True if the instance has failed at its work. Shed load, and work that is still pending, are no fault of the instance. */
+export function isInstanceFault(result: Classification): boolean {
+  return isWorthRetrying(result) && result.cause !== 'overloaded' && result.cause !== 'pending';
+}
 
 /** Counts the work for customers between two heartbeats, so that the control plane can find a failing instance. */
 class WorkTally {
@@ -8,10 +14,11 @@ class WorkTally {
   private served = 0;
   private failed = 0;
 
-  /** A rejection below 500 is correct work. The caller leaves shed load out. */
-  countStatus(status: number): void {
-    if (status < 500) this.served += 1;
-    else this.failed += 1;
+  /** A rejection is correct work, and shed load is no work. @param code of the problem in the response */
+  countStatus(status: number, code?: string): void {
+    const result = classify({ status, code });
+    if (isInstanceFault(result)) this.failed += 1;
+    else if (result.cause !== 'overloaded') this.served += 1;
   }
 
   /** Counts the call of another service when it has ended. */
@@ -43,8 +50,8 @@ class WorkTally {
 
   private readonly countError = (error: unknown): void => {
     this.endCall();
-    if (!(error instanceof Problem)) this.countStatus(500);
-    else if (error.code !== 'overloaded') this.countStatus(error.httpStatus);
+    if (error instanceof Problem) this.countStatus(error.httpStatus, error.code);
+    else this.countStatus(500);
   };
 }
 

@@ -16,14 +16,24 @@ RUN npm ci --ignore-scripts --no-audit --no-fund ${TRISTATE_NPM_MIRROR:+--regist
 COPY . .
 RUN node bootstrap/build.mjs && node bootstrap/image.mjs
 
-# Packages that the bundles do not contain, without their source maps and type declarations: 31 MB.
+# Packages for the programs that are not bundled, without their source maps and type declarations.
 FROM ${TRISTATE_MIRROR}node:24-bookworm-slim AS packages
 ARG TRISTATE_NPM_MIRROR
 WORKDIR /app
 COPY package.json package-lock.json ./
-RUN npm ci --omit=dev --omit=optional --ignore-scripts --no-audit --no-fund \
+RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
       ${TRISTATE_NPM_MIRROR:+--registry="$TRISTATE_NPM_MIRROR"} \
  && find node_modules -type f \( -name '*.map' -o -name '*.d.ts' \) -delete
+# Runs the install scripts that `allowScripts` does not forbid. An addon without a prebuilt binary needs a compiler.
+RUN addons=$(node -p "const { allowScripts = {} } = require('./package.json'); \
+      Object.entries(require('./package-lock.json').packages) \
+        .filter(([path, one]) => path && one.hasInstallScript && !one.dev && fs.existsSync(path)) \
+        .map(([path]) => path.split('node_modules/').pop()) \
+        .filter((name) => allowScripts[name] !== false).join(' ')") \
+ && if [ -n "$addons" ] && ! npm rebuild $addons; then \
+      apt-get update && apt-get install --yes --no-install-recommends ca-certificates python3 make g++ \
+      && npm rebuild $addons; \
+    fi
 
 FROM ${TRISTATE_MIRROR}node:24-bookworm-slim
 LABEL org.opencontainers.image.title="tristate" \

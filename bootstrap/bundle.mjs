@@ -3,8 +3,9 @@ import { builtinModules, isBuiltin } from 'node:module';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'esbuild';
 
-import { hashFiles, listFiles, readStamp, root } from './folders.mjs';
+import { hashFiles, readStamp, root } from './folders.mjs';
 import { withImports } from './imports.mjs';
+import { isBundled, listMainModules } from './programs.mjs';
 import { Failure } from './run-command.mjs';
 
 /** Where the launcher finds the services. As deep as dist/packages/service-kit/*, which look for files from there. */
@@ -31,7 +32,7 @@ const EXTERNAL = [
 export function listServiceEntries() {
   // The console is a tool, but runs as a process beside the shop.
   const entries = { 'console/main': 'dist/tools/console/main.js' };
-  for (const path of ['dist/services', 'dist/examples'].flatMap((folder) => listFiles(folder, 'main.js'))) {
+  for (const path of listMainModules()) {
     const name = path.split(/[/\\]/).at(-2);
     if (entries[`${name}/main`] !== undefined)
       throw new Failure(
@@ -43,17 +44,20 @@ export function listServiceEntries() {
 }
 
 /**
- * Puts every service and the packages that it uses into one script. A service consists of a thousand modules,
+ * Puts each of the shop's own programs and the packages that it uses into one script. A service consists of a thousand modules,
  * and on Node 20 loading them one by one takes more than half of the time in which eight processes start.
  *
  * The services that run on Nest have most of their code in common, and share a script. Each other program has its own,
  * because a process keeps the whole text of its script in memory.
+ * An added program gets only an entry file, and runs from its modules.
  * @param {Record<string, string>} [entries] as from `listServiceEntries`
  * @param {string} [folder] as deep as `BUNDLES`
+ * @param {(main: string) => boolean} [shouldBundle]
  */
-export function bundleServices(entries = listServiceEntries(), folder = BUNDLES) {
+export function bundleServices(entries = listServiceEntries(), folder = BUNDLES, shouldBundle = isBundled) {
   const scripts = {};
-  for (const [name, entry] of Object.entries(entries)) {
+  const unbundled = Object.entries(entries).filter(([, entry]) => !shouldBundle(entry));
+  for (const [name, entry] of Object.entries(entries).filter(([, one]) => shouldBundle(one))) {
     // `evolve` imports the services' modules, so a script of its own would be bundled again after each edit of a service.
     const isShared = name === 'evolve/main' || withImports([entry]).includes(RUN_PROCESS);
     const script = isShared ? 'shared/services' : name;
@@ -62,6 +66,7 @@ export function bundleServices(entries = listServiceEntries(), folder = BUNDLES)
   return bundle(folder, scripts, {
     // Nest distinguishes classes by their names.
     keepNames: true,
+    unbundled,
     plugins: [keepFileLocations(/[\\/]bootstrap[\\/][\w-]+\.mjs$/, `${folder}/any`)],
   });
 }
@@ -78,7 +83,7 @@ export function bundleCommandLine() {
 }
 
 /** @param scripts for each script its programs: their main modules, by the names of their entry files */
-async function bundle(folder, scripts, options) {
+async function bundle(folder, scripts, { unbundled = [], ...options }) {
   const next = `${folder}.next`;
   rmSync(join(root, next), { recursive: true, force: true });
   await Promise.all(
@@ -105,6 +110,7 @@ async function bundle(folder, scripts, options) {
         writeEntry(`${next}/${name}.js`, { name, main, scriptPath });
     }),
   );
+  for (const [name, main] of unbundled) writeEntry(`${next}/${name}.js`, { name, main });
   rmSync(join(root, folder), { recursive: true, force: true });
   renameSync(join(root, next), join(root, folder));
 }
@@ -154,13 +160,12 @@ function writeScript(outfile, programs, { keepNames, plugins }) {
 function writeEntry(path, { name, main, scriptPath }) {
   const from = (target) => JSON.stringify(`./${posix.relative(posix.dirname(path), target)}`);
   mkdirSync(dirname(join(root, path)), { recursive: true });
-  writeFileSync(
-    join(root, path),
-    `// ${hashFiles(withImports([main]))}
-import { runBundled } from '#bootstrap/code-cache.mjs';
-export const { main } = await runBundled(import.meta, ${from(scriptPath)}, ${JSON.stringify(name)});
-`,
-  );
+  const code =
+    scriptPath === undefined
+      ? `import '#bootstrap/work-arounds.mjs';\nimport ${from(main)};`
+      : `import { runBundled } from '#bootstrap/code-cache.mjs';
+export const { main } = await runBundled(import.meta, ${from(scriptPath)}, ${JSON.stringify(name)});`;
+  writeFileSync(join(root, path), `// ${hashFiles(withImports([main]))}\n${code}\n`);
 }
 
 /**

@@ -1,4 +1,5 @@
 import { hashFiles, listFiles } from './folders.mjs';
+import { isBundled, listMainModules, listOwnFiles } from './programs.mjs';
 
 /** @returns {string[]} the files of the container image that the console needs for its page, labs and load tests */
 export const listConsoleFiles = () => [
@@ -29,6 +30,7 @@ export const listImageFiles = () => [
   'dist/openapi.json',
   ...listFiles('dist/bundle/services', ''),
   ...['packages', 'services', 'examples'].flatMap((folder) => listFiles(folder, '.sql')),
+  ...listMainModules().flatMap((main) => (isBundled(main) ? [] : listOwnFiles(main))),
   ...listConsoleFiles(),
 ];
 

@@ -61,7 +61,8 @@ export class Reloader {
 
   warnOfEditedMigrations() {
     const before = this.#migrations;
-    this.#migrations = hashMigrations();
+    // A migration that is missing on this git branch keeps its hash.
+    this.#migrations = new Map([...before, ...hashMigrations()]);
     for (const [path, hash] of before)
       if (this.#migrations.get(path) !== hash)
         this.progress.line(
@@ -93,7 +94,9 @@ export class Reloader {
     const { name, port, host } = old;
     const startedAtMs = performance.now();
     if (!(await endProcess(old, 'SIGINT', STOP_TIMEOUT_MS))) {
-      this.progress.line(`${name} has not stopped, and is killed. A debugger may have held it.`);
+      this.progress.line(
+        `${name} has not stopped, and is killed. An open request or a debugger may have held it.`,
+      );
       await endProcess(old, 'SIGKILL', STOP_TIMEOUT_MS);
     }
     let next;

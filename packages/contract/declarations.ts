@@ -12,6 +12,8 @@ export interface Declaration {
   readonly participant?: boolean | undefined;
   /** Its action that becomes a branch of every order. The branches of the built-in services are in the order's code. */
   readonly orderBranch?: string | undefined;
+  /** The longest silence of an added service that nginx waits for, before or within a response. */
+  readonly timeoutMs?: number | undefined;
 }
 
 export type Declarations = Readonly<Record<ServiceName, Declaration>>;
@@ -31,6 +33,7 @@ export const declarationsSchema = z
       calls: z.array(z.string()).optional(),
       participant: z.boolean().optional(),
       orderBranch: z.string().min(1).optional(),
+      timeoutMs: z.int().positive().optional(),
     }),
   )
   .transform((given): Declarations =>

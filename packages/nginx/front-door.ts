@@ -4,8 +4,17 @@
  */
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { Declarations } from '#contract/declarations.js';
+import { isBuiltIn } from '#contract/service-names.js';
 import { startPage } from '#service-kit/http/start-page.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import {
+  addedMapLines,
+  addedOf,
+  addedProxyLines,
+  addedServerLines,
+  handOnWritesLines,
+  writeLocations,
+} from './added-services.js';
 import { canaryLines, drawnUpstream, separateCanaries } from './canaries.js';
 import {
   fallbackErrorPageLines,
@@ -106,6 +115,7 @@ export function renderFrontDoor(given: FrontDoor): string {
       ...limitZoneLines(door),
       ...(looksForPressure(door) ? stalePageZoneLines() : []),
       ...balancingKeyLines(door.strategy),
+      ...(addedOf(door).length > 0 ? addedMapLines(door.trustedProxies) : []),
       ...[...door.upstreams].flatMap(([service, servers]) =>
         upstreamLines(service, servers, { ...options, backups: backupsOf(service, door) }),
       ),
@@ -150,7 +160,8 @@ function processLines(door: FrontDoor): string[] {
     'error_log stderr warn;',
     '',
     'events {',
-    '  worker_connections 2048;',
+    // The open streams of added services must leave room for the shop.
+    `  worker_connections ${addedOf(door).length > 0 ? 6144 : 2048};`,
     '}',
     '',
   ];
@@ -201,6 +212,7 @@ function serverLines(door: SplitDoor): string[] {
       ...realAddressLines(door),
       ...closingLines(door),
       ...pressureLines(door),
+      ...(addedOf(door).length > 0 ? addedServerLines : []),
       ...proxyLines(),
       '',
       ...frontDoorProblems.flatMap(({ from, status }) =>
@@ -230,6 +242,7 @@ function serverLines(door: SplitDoor): string[] {
       ...routesOf(door.services).flatMap((route) => locationLines(door, route)),
       ...limitedServices(door.services).flatMap((service) => overloadedLocationLines(door, service)),
       ...fallbackLocationLines(door),
+      ...addedOf(door).flatMap((service) => writeLocationLines(door, service)),
       'location / {',
       '  return 404;',
       '}',
@@ -296,6 +309,7 @@ function locationLines(door: SplitDoor, route: Route): string[] {
   return block(`location ~ "${pattern}"`, [
     ...proxiedLines(door, service, upstream),
     ...(hasFallback(door, upstream) ? [`set $fallback @${fallbackOf(service)};`] : []),
+    ...(isBuiltIn(service) ? [] : handOnWritesLines(service)),
     ...(isLimited(route) ? limitLines(door, service, upstream) : []),
   ]);
 }
@@ -314,6 +328,12 @@ function fallbackLocationLines(door: SplitDoor): string[] {
   });
 }
 
+function writeLocationLines(door: SplitDoor, service: string): string[] {
+  return writeLocations(service, door.upstreams.get(service) ?? [], (address) =>
+    proxiedLines(door, service, service, address),
+  ).flatMap(([head, lines]) => block(head, lines));
+}
+
 function overloadedLocationLines(door: SplitDoor, service: string): string[] {
   const upstream = upstreamOf(service, door.upstreams);
   if (!door.upstreams.has(upstream) || !looksForPressure(door)) return [];
@@ -325,14 +345,15 @@ function overloadedLocationLines(door: SplitDoor, service: string): string[] {
 }
 
 function proxiedLines(
-  { orderDeadlineMs, canaries }: SplitDoor,
+  { orderDeadlineMs, canaries, services }: SplitDoor,
   service: string,
   upstream: string,
   target = upstream,
 ): string[] {
   const isControl = service === 'control-plane' || service === 'database-failover';
   const orderTimeoutMs = orderDeadlineMs + answerMarginMs;
-  const answerTimeoutMs = readServices.includes(service) ? readTimeoutMs : orderTimeoutMs;
+  const usualTimeoutMs = readServices.includes(service) ? readTimeoutMs : orderTimeoutMs;
+  const answerTimeoutMs = services?.[service]?.timeoutMs ?? usualTimeoutMs;
   const canaryCount = isControl ? 0 : (canaries.get(target)?.length ?? 0);
   return [
     `proxy_pass http://${canaryCount > 0 ? drawnUpstream(target) : target};`,
@@ -341,6 +362,7 @@ function proxiedLines(
     `proxy_read_timeout ${isControl ? controlTimeoutMs : answerTimeoutMs}ms;`,
     // Changes through the control plane, including DELETE, are sent only once.
     ...(isControl && upstream !== 'monolith' ? ['proxy_next_upstream off;'] : []),
+    ...(isBuiltIn(service) ? [] : addedProxyLines),
   ];
 }
 

@@ -5,6 +5,7 @@ import {
   maxWithoutReports,
 } from '#service-kit/overload/overload-state.js';
 import type { Declarations } from '#contract/declarations.js';
+import { isBuiltIn } from '#contract/service-names.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import { isInMonolith, limitedServices } from './routes.js';
 import type { UpstreamServer } from './upstream.js';
@@ -25,6 +26,9 @@ export const pressureFolder = 'pressure';
 
 /** A status that no service uses. */
 const handedOn = 418;
+
+/** nginx cannot tell a stream from a slow read. So an added service limits its reads itself, and this limit bounds its streams. */
+const maxOpenReadsOfAddedService = 1_000;
 
 /** Services with reduced limits. Orders have priority: while they are overloaded, the reads of all services give way. */
 export function servicesUnderPressure({ limits, services, upstreams }: Limited): string[] {
@@ -99,6 +103,7 @@ function connectionLimits(
   ordersOfEach = readsOfEach,
 ): string[] {
   if (limits?.enabled !== true) return [];
+  if (!isBuiltIn(service)) return [`limit_conn ${readZone(service)} ${maxOpenReadsOfAddedService};`];
   const copies = Math.max(1, usable(upstreams.get(upstream)).length);
   return [
     `limit_conn ${readZone(service)} ${copies * readsOfEach(limits.readsInFlight)};`,

@@ -4,6 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { declarationsSchema } from '#contract/declarations.js';
 import { checkDatabases } from '#launcher/existing-data.js';
 import { frontDoorOf } from '#launcher/local-front-door.js';
+import { ownSettings } from '#launcher/own-settings.js';
 import { planStage } from '#launcher/plan-stage.js';
 import { shopValues } from '#launcher/shop-values.js';
 import { chooseValues } from '#launcher/topology.js';
@@ -140,6 +141,58 @@ describe('one entry of services', () => {
   });
 });
 
+describe('the settings of an added service', () => {
+  const env = { GREETING: 'costs $(PRICE)', MAX_CENTS: 20_000_000, IS_OPEN: true };
+  const services = {
+    cats: { program: 'examples/shipping', replicas: 1, env, secretEnv: ['CATS_KEY'], timeoutMs: 60_000 },
+  };
+
+  it('reach it on one machine, where a missing secret stops the start', () => {
+    expect(() => shopValues({ own: own(services) })).toThrow(
+      'services.cats.secretEnv names CATS_KEY: export it',
+    );
+    process.env['CATS_KEY'] = 'secret';
+    try {
+      const { values, notices } = shopValues({ own: own(services) });
+      expect(notices).toEqual([]);
+      expect(declarationsOf(values)['cats']).toEqual({ timeoutMs: 60_000 });
+      expect(ownSettings(values.services['cats'])).toEqual({
+        ...env,
+        MAX_CENTS: '20000000',
+        IS_OPEN: 'true',
+        CATS_KEY: 'secret',
+      });
+    } finally {
+      delete process.env['CATS_KEY'];
+    }
+  });
+
+  it('reach only its pods and its canary in a cluster, and replace those of extraEnv', () => {
+    const { output, errors } = template(
+      undefined,
+      `services.cats=${JSON.stringify({ ...services.cats, canary: { image: 'cats:2' } })}`,
+      'extraEnv=[{"name":"GREETING","value":"hello"}]',
+    );
+    expect(errors).toBe('');
+    const workloads = workloadsOf(objectsOf(output));
+    const variablesOf = (name: string) =>
+      workloads.find(({ component }) => component === name)?.pod.containers[0]?.env ?? [];
+    const ownOf = (service: string) =>
+      variablesOf(service).filter(({ name }) => !/^(TRISTATE|POD|NODE)_/.test(name));
+    expect(ownOf('order')).toEqual([{ name: 'GREETING', value: 'hello' }]);
+    for (const name of ['cats', 'cats-canary'])
+      expect(ownOf(name)).toEqual([
+        { name: 'GREETING', value: 'costs $$(PRICE)' },
+        { name: 'IS_OPEN', value: 'true' },
+        { name: 'MAX_CENTS', value: '20000000' },
+        { name: 'CATS_KEY', valueFrom: { secretKeyRef: { name: 'tristate-cats-env', key: 'CATS_KEY' } } },
+      ]);
+    expect(variablesOf('cats').find(({ name }) => name === 'TRISTATE_SERVICES')?.value).toContain(
+      '"timeoutMs":60000',
+    );
+  });
+});
+
 it('the shipping example is one file of values for Helm, and names a program that the build makes', () => {
   const { output, errors } = template('../../examples/shipping/values.yaml');
   expect(errors).toBe('');
@@ -156,6 +209,8 @@ describe('a mistake in a declaration', () => {
     [{ database: undefined }, 'set services.gift-cards.database'],
     [{ database: 'orders' }, 'a participant needs a database of its own'],
     [{ database: 'postgres' }, 'which is reserved'],
+    [{ env: { TRISTATE_NAME: 'x' } }, 'TRISTATE_'],
+    [{ secretEnv: ['A=B'] }, 'secretEnv'],
     [{ rotues: [] }, 'rotues'],
     [{ routes: ['/api/a; return 200'] }, 'routes'],
     [{ program: undefined }, 'program'],

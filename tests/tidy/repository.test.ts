@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { BUILT_IN_PROGRAMS } from '#bootstrap/programs.mjs';
 import { deadFileFindings } from './dead-files.js';
 import { deletionFindings } from './deletion-rules.js';
 import { commandFindings, linkFindings, tristateCommandsIn } from './document-rules.js';
@@ -35,8 +36,8 @@ describe('the repository is tidy', () => {
     const entries = new Set(
       sources.flatMap((source) => new RegExp(`^${top}/([^/]+)/`).exec(source.path)?.[1] ?? []),
     );
-    // A service that a user adds has its own values, and needs no edit of an existing file.
-    const builtIn = [...entries].filter((entry) => !existsSync(path.join(root, top, entry, 'values.yaml')));
+    // A service that a user adds needs no edit of an existing file.
+    const builtIn = top === 'services' ? BUILT_IN_PROGRAMS : [...entries];
     expect(builtIn.filter((entry) => !readme.includes(`| [${entry}](${entry}) |`))).toEqual([]);
   });
   it('has no import cycle between the parts of a package', () => expectNone(importCycleFindings(sources)));

@@ -15,7 +15,6 @@ export function programArguments(bundle: string): string[] {
   if (!process.sourceMapsEnabled) return [bundle];
   const main = ['dist/services', 'dist/examples']
     .map((folder) => join(repositoryRoot, folder))
-    // An installed package has only the bundles.
     .filter((folder) => existsSync(folder))
     .flatMap((folder) =>
       readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),

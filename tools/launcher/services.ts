@@ -7,6 +7,7 @@ import { standardProductCount } from '#contract/inventory/products.js';
 import { debuggerEnvironment, inspectorArguments, programArguments } from './debugging.js';
 import { nodeEnvironment } from './node-environment.js';
 import { otelEnvironment } from './otel-environment.js';
+import { ownSettings } from './own-settings.js';
 import { splitCanaries } from '#protocols/balancing/target.js';
 import type { PlannedCluster, PlannedService } from './plan.js';
 import { memberAddresses, serviceDatabaseEnvironment } from './postgres/database-environment.js';
@@ -103,6 +104,7 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...otel,
     ...debuggerEnvironment(),
     ...(context.nodeOptions !== undefined && { NODE_OPTIONS: context.nodeOptions }),
+    ...ownSettings(values.services[service.service]),
     [stateMarker]: state.id,
     TRISTATE_SERVICE: service.service,
     TRISTATE_SERVICES: JSON.stringify(declarationsOf(values)),

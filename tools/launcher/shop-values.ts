@@ -1,6 +1,7 @@
 import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { ExternalServers } from './external-servers.js';
+import { missingSecrets } from './own-settings.js';
 import { chartFolder } from './repository.js';
 import { withExternalStore } from './store.js';
 import {
@@ -44,7 +45,9 @@ export function shopValues(
     options.complete === undefined
       ? chooseValues(chartFolder, { ...options, adjust })
       : { values: adjust(checkComplete(options.complete)), notices: [] };
-  const missing = [...missingPrograms(chosen.values), ...canariesWithoutProgram(chosen.values)];
+  const missing = [missingPrograms, canariesWithoutProgram, missingSecrets].flatMap((find) =>
+    find(chosen.values),
+  );
   if (missing.length > 0) throw new Failure(missing.join('\n'));
   return options.external === true ? { ...chosen, external: new ExternalServers(chosen.values) } : chosen;
 }

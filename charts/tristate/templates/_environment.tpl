@@ -180,3 +180,27 @@ Environment of a process, in the order of tools/launcher/services.ts; a test com
   value: {{ index . 1 | quote }}
 {{- end }}
 {{- end -}}
+
+{{/*
+The variables of `extraEnv`, and of a service's `env` and `secretEnv`, as a list. The later source replaces a variable of
+the same name. Takes (dict "root" $ "service" NAME).
+*/}}
+{{- define "tristate.ownEnvironment" -}}
+{{- $values := get .root.Values.services .service -}}
+{{- $secrets := $values.secretEnv | default list -}}
+{{- $list := list -}}
+{{- range .root.Values.extraEnv -}}
+{{- if not (or (has .name $secrets) (hasKey ($values.env | default dict) .name)) -}}{{- $list = append $list . -}}{{- end -}}
+{{- end -}}
+{{- range $name, $value := $values.env -}}
+{{- if not (has $name $secrets) -}}
+{{- /* Kubernetes would expand $(NAME). */ -}}
+{{- $list = append $list (dict "name" $name "value" (include "tristate.text" $value | replace "$" "$$")) -}}
+{{- end -}}
+{{- end -}}
+{{- $secret := printf "%s-%s-env" (include "tristate.fullname" .root) .service -}}
+{{- range $secrets -}}
+{{- $list = append $list (dict "name" . "valueFrom" (dict "secretKeyRef" (dict "name" $secret "key" .))) -}}
+{{- end -}}
+{{- toYaml $list -}}
+{{- end -}}

@@ -87,7 +87,7 @@ spec:
             - {{ include "tristate.program" $context }}
           env:
             {{- include "tristate.environment" $context | nindent 12 }}
-            {{- with $root.Values.extraEnv }}
+            {{- with include "tristate.ownEnvironment" $context | fromYamlArray }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:

@@ -2,12 +2,18 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Admission } from '../overload/admission.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { sendProblem } from './problem-filter.js';
+import type { EndEvent } from './streams.js';
 
 /** Route that may serve stale data. Its handler rejects the request if there is none. */
 const degradable = '/api/products/:sku';
 
 /** Rejects requests during an overload, before their bodies are read. */
-export function admitRequests(fastify: FastifyInstance, admission: Admission, metrics: Metrics): void {
+export function admitRequests(
+  fastify: FastifyInstance,
+  admission: Admission,
+  metrics: Metrics,
+  endEvent: EndEvent = 'close',
+): void {
   const refuse = (kind: 'order' | 'read', reply: FastifyReply): void => {
     const problem = admission.refusal(kind);
     metrics.problems.inc({ code: problem.code });
@@ -19,7 +25,7 @@ export function admitRequests(fastify: FastifyInstance, admission: Admission, me
     if (kind === 'order' && admission.orders.isFull) return refuse(kind, reply);
     if (kind !== 'read') return next();
     if (admission.reads.isFull && request.routeOptions.url !== degradable) return refuse(kind, reply);
-    reply.raw.once('close', admission.enterRead());
+    reply.raw.once(endEvent, admission.enterRead());
     next();
   });
 }

@@ -5,15 +5,19 @@ import { branchPrefix } from '#contract/internal-paths.js';
 import type { Traffic } from '../traffic/traffic.js';
 import { isInstanceFault } from '../traffic/work-tally.js';
 import { classifyReply } from './problem-filter.js';
+import { isAnswered, type EndEvent } from './streams.js';
 
 /** Counts the requests of the public API by their outcome. */
-export function countRequests(fastify: FastifyInstance, traffic: Traffic): void {
+export function countRequests(
+  fastify: FastifyInstance,
+  traffic: Traffic,
+  endEvent: EndEvent = 'close',
+): void {
   fastify.addHook('onRequest', (request, reply, next) => {
     if (request.url.startsWith('/api/')) {
       const end = traffic.beginRequest();
-      reply.raw.once('close', () => {
-        // The caller has left if the response is not finished.
-        if (!reply.raw.writableFinished) {
+      reply.raw.once(endEvent, () => {
+        if (!isAnswered(reply.raw)) {
           traffic.abandoned += 1;
           return end('timeout');
         }

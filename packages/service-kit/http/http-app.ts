@@ -27,6 +27,7 @@ import { beginRequestReads, followRequestReads } from './reading-hooks.js';
 import { validationPipe } from './validation.js';
 import { guardWrites, withoutPromise } from './write-guard.js';
 import { startRequestSpan } from './request-span.js';
+import { followStreams } from './streams.js';
 
 /**
  * Longer than nginx's timeout, so that this process never closes a connection on which nginx sends a request.
@@ -56,15 +57,18 @@ export async function createHttpApp(
   { config, logger, metrics, databases, sessions, admission, gate }: HttpAppParts,
   added?: AddedService,
 ): Promise<NestFastifyApplication> {
+  const isAdded = !isBuiltIn(config.service);
   const problems = new ProblemFilter(
     logger,
     (code) => metrics.problems.inc({ code }),
-    isBuiltIn(config.service) ? undefined : withoutPromise,
+    isAdded ? withoutPromise : undefined,
   );
   const adapter = new (added === undefined ? FastifyAdapter : AddedServiceAdapter)({
     bodyLimit: bodyLimitBytes,
     // No built-in module has middleware, and its hook would run for every request.
     skipMiddie: added === undefined,
+    // nginx names the client as the last address of X-Forwarded-For.
+    trustProxy: isAdded && ((_address: string, hop: number) => hop === 0),
     keepAliveTimeout: keepAliveMs,
     forceCloseConnections: 'idle',
     routerOptions: { maxParamLength: 200 },
@@ -77,12 +81,14 @@ export async function createHttpApp(
   const fastify: FastifyInstance = adapter.getInstance<FastifyInstance>();
   requireDeclaredRoutes(fastify, config);
   gate.guard(fastify);
-  countRequests(fastify, metrics.traffic);
-  countCustomerResults(fastify, metrics);
+  if (isAdded) followStreams(fastify);
+  const endEvent = isAdded ? 'settled' : 'close';
+  countRequests(fastify, metrics.traffic, endEvent);
+  countCustomerResults(fastify, metrics, endEvent);
   observeRequests(fastify, config, metrics, problems, (request, reply) =>
     beginRequestReads(request, reply, sessions, problems),
   );
-  admitRequests(fastify, admission, metrics);
+  admitRequests(fastify, admission, metrics, endEvent);
   followRequestReads(fastify, sessions, databases);
   if (databases !== undefined) guardWrites(fastify, databases, metrics);
   acceptJsonBodies(fastify);

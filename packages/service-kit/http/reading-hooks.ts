@@ -81,9 +81,9 @@ export function followRequestReads(
 /** A rejected order is stored too. */
 function hasWritten(request: FastifyRequest, { statusCode }: FastifyReply): boolean {
   if (isRead(request) || !request.url.startsWith('/api/')) return false;
-  return statusCode < 300 || statusCode === 409 || statusCode === 422;
+  return statusCode < 400 || statusCode === 409 || statusCode === 422;
 }
 
 function isRead({ method }: FastifyRequest): boolean {
-  return method === 'GET' || method === 'HEAD';
+  return method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
 }

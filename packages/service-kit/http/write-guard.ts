@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { promisesNoEffect } from '#contract/errors/outcome.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
@@ -31,14 +32,15 @@ export function guardWrites(fastify: FastifyInstance, databases: ContextDatabase
 /**
  * `no-primary` promises that the request has written nothing, but the database only knows this of one statement. The
  * built-in routes are tested for the difference. Those of an added service may have written before, so their outcome is
- * unknown.
+ * unknown. The same holds for the refusal of a service that the route has called. Only `too-many-orders` stays, because
+ * its promise is about the transaction.
  */
 export function withoutPromise(problem: Problem, request: FastifyRequest): Problem {
-  if (problem.code !== 'no-primary' || !writes(request)) return problem;
-  return new Problem(
-    'upstream-unavailable',
-    'The primary was lost during the request: its outcome is unknown',
-  );
+  const { code } = problem;
+  if (!promisesNoEffect(code) || code === 'too-many-orders' || readingMethods.has(request.method))
+    return problem;
+  const cause = code === 'no-primary' ? 'The primary was lost' : `A step failed with ${code}`;
+  return new Problem('upstream-unavailable', `${cause} during the request: its outcome is unknown`);
 }
 
 function writes(request: FastifyRequest): boolean {

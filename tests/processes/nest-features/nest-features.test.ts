@@ -1,60 +1,24 @@
 /** An added service is ordinary Nest: the chapters of Nest's manual, in one process without a shop. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import * as nest from '@nestjs/common';
 import { errorCodes } from '#contract/errors/codes.js';
 import { promisesNoEffect } from '#contract/errors/outcome.js';
-import { findFreePorts } from '#launcher/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { newTempFolder } from '../../run/temp-folder.js';
+import { startService } from './start-service.js';
 
 const compiled = 'dist/tests/processes/nest-features/main.js';
 
-/** Bundles the service as the build bundles each folder of services/, and returns the file to run. */
+/** Bundles the service as the build bundles the shop's own services, and returns the file to run. */
 function bundle(): string {
   const folder = 'dist/bundle-of-tests/services';
   const script = `import { bundleServices } from './bootstrap/bundle.mjs';
-    await bundleServices({ 'cats/main': '${compiled}' }, '${folder}');`;
+    await bundleServices({ 'cats/main': '${compiled}' }, '${folder}', () => true);`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', script], { cwd: repositoryRoot });
   return `${folder}/cats/main.js`;
-}
-
-async function startService(program: string) {
-  const secrets = newTempFolder();
-  for (const name of ['token-key', 'service-key', 'admin-token'])
-    writeFileSync(join(secrets, name), name.repeat(4));
-  writeFileSync(join(secrets, 'callers.json'), '{}');
-  const [port] = await findFreePorts(1);
-  const env = {
-    TRISTATE_SERVICES: JSON.stringify({ cats: { routes: ['/api/cats'] } }),
-    TRISTATE_NAME: 'cats-1',
-    TRISTATE_STAGE: '10',
-    TRISTATE_HTTP_ADDRESS: `127.0.0.1:${port}`,
-    TRISTATE_SECRETS_DIR: secrets,
-    TRISTATE_CODE_CACHE: secrets,
-  };
-  const child = spawn(process.execPath, [program], {
-    cwd: repositoryRoot,
-    env,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const closed = once(child, 'close');
-  const log = [];
-  const lines = createInterface(child.stdout).on('line', (line) => log.push(JSON.parse(line)));
-  const logged = async (text: string) => {
-    const find = () => log.find(({ msg }) => msg.includes(text));
-    while (find() === undefined) {
-      const hasEnded = await Promise.race([once(lines, 'line').then(() => false), closed]);
-      if (hasEnded && find() === undefined) throw new Error(`The service ended: ${JSON.stringify(log)}`);
-    }
-    return find();
-  };
-  await logged('ready');
-  return { url: `http://127.0.0.1:${port}`, child, closed, logged };
 }
 
 const builtInExceptions = Object.entries(nest).filter(

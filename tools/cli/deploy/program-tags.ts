@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { listFiles } from '#bootstrap/folders.mjs';
 import { listConsoleFiles } from '#bootstrap/image-files.mjs';
 import { withImports } from '#bootstrap/imports.mjs';
+import { isBundled, listMainModules, listOwnFiles } from '#bootstrap/programs.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 
 /** The hash of each file of an image, by its path. */
@@ -73,10 +74,15 @@ function listProgramFiles(paths: readonly string[]): Map<string, string[]> {
     }
     return dataByModule.get(module) ?? [];
   };
-  for (const main of ['dist/services', 'dist/examples'].flatMap((folder) => listFiles(folder, 'main.js'))) {
+  for (const main of listMainModules()) {
     const named = new Set(withImports([main]).flatMap(listNamedData));
     const name = basename(dirname(main));
-    filesByProgram.set(name, [entryOf(name), ...loader, ...named]);
+    filesByProgram.set(name, [
+      entryOf(name),
+      ...loader,
+      ...named,
+      ...(isBundled(main) ? [] : listOwnFiles(main)),
+    ]);
   }
   return filesByProgram;
 }

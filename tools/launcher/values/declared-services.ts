@@ -26,14 +26,14 @@ export function addedServices({ services }: Services): Entry[] {
 /** The declarations that each process receives. _declarations.tpl has the same rule. */
 export function declarationsOf(values: Services): Declarations {
   return Object.fromEntries(
-    servicesOf(values).map(([name, { routes, calls, participant, orderBranch }]) => [
+    servicesOf(values).map(([name, { routes, calls, participant, orderBranch, timeoutMs }]) => [
       name,
-      { routes, calls, participant, orderBranch },
+      { routes, calls, participant, orderBranch, timeoutMs },
     ]),
   );
 }
 
-/** File that Node runs. The build makes a bundle of each folder with a main.ts. */
+/** File that Node runs. The build writes this file for each folder with a main.ts. */
 export function programOf(service: ServiceName, { services }: Services): string {
   return fileOfProgram(services[service]?.program || service);
 }

@@ -49,7 +49,7 @@ export function checkValues(values: Mapping, schema: SchemaNode): string[] {
   const others = errors.filter(
     (error) =>
       error.propertyName === undefined &&
-      error.keyword !== 'propertyNames' &&
+      (error.keyword !== 'propertyNames' || error.instancePath.endsWith('/env')) &&
       !ofNames.has(error.instancePath),
   );
   return [...ofNames.values(), ...others.map((error) => describe(error, schema))];
@@ -85,6 +85,8 @@ function describe(error: ErrorObject, schema: SchemaNode): string {
     const inFull = (name: string): string => [...path, name].join('.');
     return `unknown key ${inFull(key)}${known.length === 0 ? '' : ` (${hintFor(key, known, inFull)})`}`;
   }
+  if (error.keyword === 'propertyNames' || error.schemaPath.startsWith('#/definitions/variableName/'))
+    return `${at}: the name of a variable has only letters, digits and _, and is not TRISTATE_*, NODE_ENV, POD_INDEX, POD_NAME or POD_IP`;
   if (error.keyword === 'required') {
     const key = [...path, String(parameters['missingProperty'])].join('.');
     return `${key} needs a value (null, or a key without a value, removes the default)`;

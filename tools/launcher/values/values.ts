@@ -144,4 +144,8 @@ export interface ServiceValues extends Declaration {
   /** Absent for a service without a database. */
   readonly database?: string;
   readonly databasePoolSize?: number;
+  /** The environment variables of an added service. */
+  readonly env?: Readonly<Record<string, string | number | boolean>>;
+  /** The names of its variables whose values are not in the values. */
+  readonly secretEnv?: readonly string[];
 }

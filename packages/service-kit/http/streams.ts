@@ -1,0 +1,61 @@
+// A response of an added service can stay open for hours. Such a stream counts as answered once its head is sent, so it
+// holds no place among the reads in flight, and its end is no failure.
+import type { ServerResponse } from 'node:http';
+import type { FastifyInstance } from 'fastify';
+
+/** The event of a response after which its request no longer counts as in flight. `followStreams` emits `settled`. */
+export type EndEvent = 'close' | 'settled';
+
+/** An event stream gets a comment after at most twice this time of silence, which is below the timeout of nginx. */
+const commentIntervalMs = 1_500;
+
+const streams = new WeakSet<ServerResponse>();
+
+/** True if the caller has got the whole response, or the head of a stream. */
+export const isAnswered = (response: ServerResponse): boolean =>
+  response.writableFinished || streams.has(response);
+
+/** Emits `settled` on each response when it closes or becomes a stream. Keeps event streams open until the server closes. */
+export function followStreams(fastify: FastifyInstance): void {
+  const eventStreams = new Set<ServerResponse>();
+  const begin = (response: ServerResponse, headArguments: unknown[]): void => {
+    if (response.writableEnded || response.destroyed) return;
+    streams.add(response);
+    response.emit('settled');
+    // `getHeaders` may lack the headers that were passed to `writeHead`.
+    const head = JSON.stringify([response.getHeaders(), headArguments]);
+    if (!/"content-type"[:,]"text\/event-stream/i.test(head) || /"content-encoding"/i.test(head)) return;
+    eventStreams.add(response);
+    keepOpen(response);
+    response.once('close', () => eventStreams.delete(response));
+  };
+  fastify.addHook('onRequest', (_request, { raw }, next) => {
+    raw.once('close', () => raw.emit('settled'));
+    // Node has no event for the head, but sends each head through this method.
+    const writeHead = raw.writeHead.bind(raw) as (...args: unknown[]) => typeof raw;
+    raw.writeHead = (...args: unknown[]) => {
+      setImmediate(begin, raw, args);
+      return writeHead(...args);
+    };
+    next();
+  });
+  // The server would wait for these streams in vain. Their clients reconnect to another instance.
+  fastify.addHook('preClose', (done) => {
+    for (const response of eventStreams) {
+      const { socket } = response;
+      // The route can still write an event, which then fails.
+      response.on('error', () => undefined).end(() => socket?.destroy());
+    }
+    done();
+  });
+}
+
+/** Writes a comment after each interval without output. A comment may stand between any two lines of an event stream. */
+function keepOpen(response: ServerResponse): void {
+  let knownBytes = response.socket?.bytesWritten;
+  const timer = setInterval(() => {
+    if (response.socket?.bytesWritten === knownBytes && !response.writableEnded) response.write(':\n');
+    knownBytes = response.socket?.bytesWritten;
+  }, commentIntervalMs);
+  response.once('close', () => clearInterval(timer));
+}

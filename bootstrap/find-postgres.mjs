@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 
-import { programsFolder } from './user-folders.mjs';
+import { programsFolder, serversFolder } from './user-folders.mjs';
 
 /** Folders with one installation of PostgreSQL for each major version, which systems keep out of the PATH. */
 const VERSION_FOLDERS = [
@@ -38,6 +38,7 @@ function listAllPostgres() {
   // Versions that the user has added for existing data are beside the shop's own installation.
   const folders = [
     OWN_POSTGRES,
+    serversFolder,
     ...listFolders(dirname(OWN_POSTGRES)),
     ...searchPath(),
     ...VERSION_FOLDERS.flatMap(listFolders),

@@ -4,3 +4,4 @@ export function findInstaller(parts: readonly SystemPart[]): {
   readonly shown: string;
   readonly note?: string;
 };
+export const withoutRoot: { readonly note: string; readonly command: string };

@@ -7,6 +7,7 @@ import { findProgram } from './find-program.mjs';
 import { root } from './folders.mjs';
 import { runCommand } from './run-command.mjs';
 import { shellWord } from './shell-word.mjs';
+import { serversFolder } from './user-folders.mjs';
 
 /**
  * @typedef {object} Installer
@@ -39,6 +40,12 @@ export function findInstaller(parts, has = findProgram) {
   const note = "This needs Homebrew (https://brew.sh). Your system's own packages work too.";
   return { shown, note, authorize: () => false };
 }
+
+/** The shop's servers from conda-forge, which needs neither root nor Homebrew. The shop looks for them in that folder. */
+export const withoutRoot = {
+  note: 'Without root or Homebrew, get the servers from conda-forge with micromamba (https://mamba.readthedocs.io), a single file that needs no root.',
+  command: `micromamba create --yes --override-channels --channel conda-forge --prefix ${shellWord(serversFolder)} nginx redis-server postgresql=18`,
+};
 
 /** Package tools of Fedora and Arch Linux, whose command the user runs. */
 const MANUAL_COMMANDS = { dnf: 'dnf install', pacman: 'pacman -S --needed' };

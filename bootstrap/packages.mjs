@@ -70,7 +70,9 @@ export function findPackagesWork({ isForShop = false } = {}) {
  */
 async function installFromTarballUrls(lock, omitted) {
   const packages = Object.entries(lock.packages).filter(([path]) => path !== '');
-  if (['node_modules', '.npmrc'].some((name) => existsSync(join(root, name)))) return false;
+  // The copy would not see the settings that a user has added to .npmrc.
+  const hasOwnSettings = /^(?!#|audit=false|\s*$)/m.test(readStamp('.npmrc'));
+  if (hasOwnSettings || existsSync(join(root, 'node_modules'))) return false;
   if (packages.some(([, { resolved }]) => resolved !== undefined)) return false;
   const cwd = join(root, 'dist/.packages');
   try {

@@ -18,7 +18,8 @@ export async function runTool(
   const progress = newProgress(toStderr ? { stream: process.stderr } : {});
   const options = { verbose, isForShop: entry.startsWith('bundle/') };
   try {
-    if (usesParts(args)) await setUpWithServers(progress, { ...options, buildsApart: true });
+    if (usesParts(args))
+      await setUpWithServers(progress, { ...options, buildsApart: true, stage: stageOf(args) });
     else await setUp(progress, options);
   } catch (error) {
     tell(error);
@@ -26,4 +27,10 @@ export async function runTool(
   const { main } = await import(`../dist/${entry}`);
   // A service runs by itself.
   await main?.(args);
+}
+
+/** @param {string[]} args @returns {number | undefined} the stage that `up` is asked for */
+function stageOf(args) {
+  const stage = /^up .*--stage[ =](\d+)/.exec(args.join(' '))?.[1];
+  return stage === undefined ? undefined : Number(stage);
 }

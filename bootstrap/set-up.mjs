@@ -57,11 +57,11 @@ async function compile(sources) {
  * Does `setUp`, and installs the shop's servers at the same time. sudo asks for its password in a synchronous call, so
  * no other step can print over the prompt.
  * @param {import('./progress.mjs').Progress} progress
- * @param {Parameters<typeof setUp>[1]} [options]
+ * @param {Parameters<typeof setUp>[1] & { stage?: number }} [options]
  */
 export async function setUpWithServers(progress, options) {
   const { ensureSystemParts } = await import('./system-parts.mjs');
-  await allEnded([ensureSystemParts(progress), setUp(progress, options)]);
+  await allEnded([ensureSystemParts(progress, undefined, options?.stage), setUp(progress, options)]);
 }
 
 /**

@@ -3,17 +3,18 @@ import { preferNewPostgres } from './conda-postgres.mjs';
 import { findFaketime } from './find-faketime.mjs';
 import { explainMissingPostgres, listPostgres } from './find-postgres.mjs';
 import { findProgram } from './find-program.mjs';
-import { findInstaller } from './installer.mjs';
+import { findInstaller, withoutRoot } from './installer.mjs';
 import { Failure } from './run-command.mjs';
 
 export { findBrowser };
 
-/** Programs that the shop runs. */
+/** Programs that the shop runs, from the stage `minStage` on. */
 export const shopParts = [
-  { program: 'nginx', apt: 'nginx', brew: 'nginx', dnf: 'nginx', pacman: 'nginx' },
+  { program: 'nginx', minStage: 4, apt: 'nginx', brew: 'nginx', dnf: 'nginx', pacman: 'nginx' },
   // Fedora and Arch Linux have replaced Redis by Valkey, which also installs itself as redis-server.
   {
     program: 'redis-server',
+    minStage: 7,
     apt: 'redis-server',
     brew: 'redis',
     dnf: 'valkey-compat-redis',
@@ -81,16 +82,29 @@ export const browserParts = [
   },
 ];
 
-/** Installs what is missing of `parts`, after saying what and how; without the means, says what to do. */
-export async function ensureSystemParts(progress, parts = shopParts) {
+/**
+ * Installs what is missing of `parts`, after saying what and how; without the means, says what to do.
+ * @param {number} [stage] the shop starts despite missing programs that only later stages need
+ */
+export async function ensureSystemParts(progress, parts = shopParts, stage = Infinity) {
   for (const { prefer } of parts) await prefer?.(progress);
   const missing = parts.filter(isMissing);
   if (missing.length === 0) return;
   const { shown, note, authorize, run } = findInstaller(missing);
   progress.line(`${describeMissing(missing)} The command to install is:\n  ${shown}`);
   if (note) progress.line(note);
-  if (!authorize()) throw new Failure('Run the command above, or ask an administrator to. Then start again.');
-  await progress.step(`install ${missing.map(({ program }) => program).join(', ')}`, run);
+  const nameOtherWay = () =>
+    parts === shopParts && progress.line(`${withoutRoot.note}\n  ${withoutRoot.command}`);
+  if (!authorize()) {
+    nameOtherWay();
+    if (missing.every(({ minStage = 1 }) => minStage > stage))
+      return progress.line(`Stage ${stage} starts without these programs.`);
+    throw new Failure('Run a command above, or ask an administrator to. Then start again.');
+  }
+  await progress.step(`install ${missing.map(({ program }) => program).join(', ')}`, run).catch((error) => {
+    nameOtherWay();
+    throw error;
+  });
   const still = missing.filter(isMissing);
   if (still.length > 0) throw new Failure(`The installation was not enough: ${describeMissing(still)}`);
 }

@@ -21,6 +21,9 @@ export const stateFolder = isCheckout ? join(root, '.tristate') : inDataFolder('
 /** Programs that the set-up installs without root. */
 export const programsFolder = isCheckout ? join(root, '.programs') : inDataFolder('programs');
 
+/** The conda environment in which a user without root can install the servers. */
+export const serversFolder = join(programsFolder, 'servers');
+
 /** The bytecode of the bundles. It can be deleted at any time. */
 export const codeCacheFolder =
   process.env.TRISTATE_CODE_CACHE ||

@@ -53,6 +53,7 @@ it('reports all problems of a machine at once, each with its fix', async () => {
     expect(problems('doctor', before)).toEqual({
       nginx: expect.stringMatching(/^1\.9\.15 .* needs 1\.18 .*install.* nginx$/),
       Redis: expect.stringMatching(/does not run: libssl.*install.* redis/),
+      'without root': expect.stringMatching(/micromamba create .* nginx redis-server postgresql=18$/),
       port: expect.stringMatching(/in use.* up --state \S+ --port \d+$/),
       'other ports': expect.stringContaining('export TRISTATE_PORTS='),
       'open files': expect.stringMatching(/is 256.*limit.*4096$/),
@@ -62,6 +63,12 @@ it('reports all problems of a machine at once, each with its fix', async () => {
   } finally {
     other.close();
   }
+});
+
+it('only warns of a server that the stage does not use', () => {
+  write('bin/nginx', '#!/bin/sh\nexit 1');
+  expect(problems('doctor --stage 3')['nginx']).toContain('Only later stages need it.');
+  expect(problems('doctor --stage 4')['nginx']).not.toContain('later stages');
 });
 
 it('names the version of PostgreSQL that existing data needs', () => {

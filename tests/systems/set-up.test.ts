@@ -108,6 +108,31 @@ describe('a sudo that needs a password', () => {
   });
 });
 
+describe('a user who cannot install a server', () => {
+  const setUp = (stage: number, sudo: string): SpawnSyncReturns<string> => {
+    addProgram('bin/sudo', sudo);
+    addProgram('bin/apt-get', 'exit 100');
+    return evaluate(`
+      Object.defineProperty(process, 'platform', { value: 'linux' });
+      process.getuid = () => 1000;
+      const { ensureSystemParts, shopParts } = await import('#bootstrap/system-parts.mjs');
+      const { newProgress } = await import('#bootstrap/progress.mjs');
+      shopParts.splice(0, 3, { ...shopParts[0], find: () => undefined });
+      await ensureSystemParts(newProgress(), shopParts, ${stage});`);
+  };
+
+  it.each([
+    ['without sudo, at a stage that needs it', 4, 'exit 1', 1],
+    ['without sudo, at an earlier stage', 3, 'exit 1', 0],
+    ['after a failed installation', 4, '[ "$2" = true ]', 1],
+  ])('is told of conda-forge %s', (_, stage, sudo, status) => {
+    expect(setUp(stage, sudo)).toMatchObject({
+      status,
+      stdout: expect.stringContaining('micromamba create'),
+    });
+  });
+});
+
 it.each([
   ['dnf', 'sudo dnf install nginx valkey-compat-redis postgresql-server'],
   ['pacman', 'sudo pacman -S --needed nginx valkey postgresql'],

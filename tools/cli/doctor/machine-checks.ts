@@ -28,7 +28,7 @@ export async function checkMachine(path: string, port: number, values: Values): 
   const state = writeProblem === undefined ? findStateFolder(path) : undefined;
   const problem = state ? undefined : findProblemOfNewFolder(path);
   return [
-    ...checkPrograms(state),
+    ...checkPrograms(state, values),
     await checkPort(port, path, state),
     await checkPortRange(Math.max(needs.ports, portsNeeded(values))),
     checkLimit('open files', '-n', 'nofile', needs.openFiles),

@@ -1,28 +1,38 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-import { explainMissingPostgres } from '#bootstrap/find-postgres.mjs';
+import { explainMissingPostgres, listPostgres } from '#bootstrap/find-postgres.mjs';
 import { findProgram } from '#bootstrap/find-program.mjs';
-import { findInstaller } from '#bootstrap/installer.mjs';
+import { findInstaller, withoutRoot } from '#bootstrap/installer.mjs';
 import { shopParts } from '#bootstrap/system-parts.mjs';
 import { listUsablePostgres, majorOfData } from '#launcher/data-folder.js';
 import { findWriteProblem } from '#launcher/folder-problem.js';
 import { dataFolderOf, type StateFolder } from '#launcher/state-folder.js';
 import { findSystemUser } from '#launcher/system-user.js';
-import { failed, isAtLeast, passed, type Check } from './check.js';
+import type { Values } from '#launcher/values/values.js';
+import { failed, isAtLeast, passed, warned, type Check } from './check.js';
 
 const versionTimeoutMs = 10_000;
 
-export function checkPrograms(state: StateFolder | undefined): Check[] {
-  return [
+export function checkPrograms(state: StateFolder | undefined, { frontDoor, redis }: Values): Check[] {
+  const checks = [
     // The bootstrap has refused an older Node, and printed the fix.
     passed('Node', `${process.versions.node} (${process.execPath})`),
     checkPostgres(state),
     // The versions of Ubuntu 22.04, the oldest supported system.
-    checkServer('Redis', 'redis-server', '6.0'),
-    checkServer('nginx', 'nginx', '1.18'),
+    neededIf(redis.enabled, checkServer('Redis', 'redis-server', '6.0')),
+    neededIf(frontDoor.enabled, checkServer('nginx', 'nginx', '1.18')),
   ];
+  // Existing data may need another version of PostgreSQL than that command installs.
+  const lacksServer = listPostgres().length === 0 || checks.slice(2).some(({ status }) => status !== 'ok');
+  return lacksServer ? [...checks, warned('without root', withoutRoot.note, withoutRoot.command)] : checks;
 }
+
+/** A server that this shop does not use is no reason to fail. */
+const neededIf = (isNeeded: boolean, check: Check): Check =>
+  isNeeded || check.status === 'ok'
+    ? check
+    : warned(check.name, `${check.found} Only later stages need it.`, check.fix);
 
 const installCommand = (program: string): string =>
   findInstaller(shopParts.filter((part) => part.program === program)).shown;

@@ -101,6 +101,27 @@ describe('npm run deploy', () => {
     expect(work({ 'docker image inspect': 'echo newer' }, true)).toEqual(['docker build ', 'kind load']);
   });
 
+  it('reaches the node of minikube without the proxy', () => {
+    const env = { HTTPS_PROXY: 'http://proxy.example:3128', no_proxy: 'corp' };
+    const replies = {
+      'minikube ip': 'echo 192.168.49.2',
+      'helm history': 'echo "without $NO_PROXY"; exit 1',
+    };
+    expect(deploy(['--minikube'], replies, { env }).stderr).toContain('without corp,192.168.49.2');
+  });
+
+  it('warns of cgroup v1 before it creates a cluster', () => {
+    const replies = { ...noCluster, 'docker info': `echo '{"CgroupVersion":"1"}'`, 'kind create': 'exit 1' };
+    expect(deploy([], replies).stdout).toMatch(/! Docker uses cgroup v1[^]*\$ kind create/);
+  });
+
+  it('takes values and manifest from the same revision after a failed upgrade', () => {
+    const { calls } = deploy([], { 'helm history': history('deployed', 'failed') });
+    expect(new Set(calls.match(/helm get \w+ shop( --revision \d)?/g))).toEqual(
+      new Set(['helm get values shop --revision 1', 'helm get manifest shop --revision 1']),
+    );
+  });
+
   it('keeps a proxy on loopback out of a new cluster, and pulls with Docker', () => {
     const env = { https_proxy: 'http://user:secret@127.0.0.1:7890' };
     const { calls, stdout, stderr } = deploy([], { ...noCluster, 'docker image inspect': 'exit 1' }, { env });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { Replacements } from './stop-turn.js';
+import { isNameGone, Replacements } from './stop-turn.js';
 
 const services = ['account', 'inventory', 'shipping', 'order', 'coordinator', 'database-failover'];
 const all = services.flatMap((service) => [`${service}-1`, `${service}-2`]);
@@ -50,7 +50,7 @@ describe('the turn to stop', () => {
   it('comes at once for account in a calm shop, also long after a member was removed', () => {
     const replacements = calmShop();
     replacements.observe(viewWithout('order-2'), -40_000);
-    expect([replacements.turnAtMs('account', 0), replacements.turnAtMs('order', 0)]).toEqual([0, 1_500]);
+    expect([replacements.turnAtMs('account', 0), replacements.turnAtMs('order', 0)]).toEqual([0, 2_000]);
   });
 
   it('waits for an unavailable control plane, but not for ever', () => {
@@ -60,4 +60,12 @@ describe('the turn to stop', () => {
     replacements.observe(viewWithout(), 11_000);
     expect(replacements.turnAtMs('account', 0)).toBe(17_000);
   });
+});
+
+it.each([
+  ['ENOTFOUND', true],
+  ['EAI_AGAIN', false],
+])('takes the DNS error %s for a deleted Service: %s', async (code, isGone) => {
+  const lookUp = () => Promise.reject(Object.assign(new Error('getaddrinfo'), { code }));
+  expect(await isNameGone('order-1.order', lookUp)).toBe(isGone);
 });

@@ -4,6 +4,7 @@
 // The processes need no lock, because they all see the same view. If two of them stop together, that only costs CPU time.
 import { lookup } from 'node:dns/promises';
 import { setTimeout as delay } from 'node:timers/promises';
+import { rolloutRankOf } from '#contract/membership/rollout-order.js';
 import type { View } from '#contract/membership/view.js';
 import type { ProcessConfig } from '../config/process-config.js';
 import type { MembershipView } from './members-view.js';
@@ -18,17 +19,6 @@ const nextInstanceMs = 6_000;
 const slotMs = 500;
 /** The slot after a member has not returned in time. The node may then be so busy that a new view needs seconds. */
 const busySlotMs = 4_000;
-/** `*` stands for added services. The control plane is last, because the other processes announce their end through it. */
-const sequence = [
-  'account',
-  'inventory',
-  '*',
-  'order',
-  'coordinator',
-  'search',
-  'database-failover',
-  'control-plane',
-];
 const pollMs = 100;
 const lookUpIntervalMs = 1_000;
 
@@ -49,7 +39,7 @@ export class Replacements {
 
   /** Returns the time at which an instance of `service` may stop, unless the view changes before. */
   turnAtMs(service: string, askedAtMs: number): number {
-    const rank = sequence.indexOf(sequence.includes(service) ? service : '*');
+    const rank = rolloutRankOf(service);
     const turnsMs = [...this.changedAtMs].map(([name, atMs]) => {
       const [, itsService, ordinal] = /^(.*)-(\d+)$/.exec(name) ?? [];
       const returnMs = Number(ordinal) > 1 && itsService !== service ? nextInstanceMs : connectMs;
@@ -58,6 +48,17 @@ export class Replacements {
     });
     return Math.max(askedAtMs + rank * slotMs, ...turnsMs);
   }
+}
+
+/** True only if DNS has answered that the name does not exist. A timeout says nothing about the Service. */
+export function isNameGone(
+  name: string,
+  lookUp: (name: string) => Promise<unknown> = lookup,
+): Promise<boolean> {
+  return lookUp(name).then(
+    () => false,
+    ({ code }: NodeJS.ErrnoException) => code === 'ENOTFOUND',
+  );
 }
 
 /**
@@ -82,7 +83,7 @@ export function followReplacements(
     let deadlineMs = askedAtMs + maxTurnWaitMs;
     // The name disappears with its Service, as in `helm uninstall`. Then no successor starts, and no caller finds this process.
     const lookUps = setInterval(() => {
-      lookup(advertisedHost).catch(() => (deadlineMs = 0));
+      void isNameGone(advertisedHost).then((isGone) => isGone && (deadlineMs = 0));
     }, lookUpIntervalMs);
     for (
       observe();

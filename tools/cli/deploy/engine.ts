@@ -8,6 +8,7 @@ export interface Engine {
   readonly memoryMiB?: number | undefined;
   readonly cpus?: number | undefined;
   readonly osType?: string | undefined;
+  readonly cgroupVersion?: string | undefined;
 }
 
 /** A VM of 3 or 2 GiB reports up to a tenth less, which its kernel keeps. 1,800 is also minikube's minimum. */
@@ -36,6 +37,7 @@ const infoSchema = z.looseObject({
   MemTotal: amount,
   NCPU: amount,
   OSType: text,
+  CgroupVersion: text,
   /** Only Podman's own client prints this key. */
   host: z.object({ memTotal: amount, cpus: amount, os: text }).optional(),
 });
@@ -50,6 +52,7 @@ export async function readEngine(shell: Pick<Shell, 'read'>): Promise<Engine> {
       memoryMiB: memTotal && Math.floor(memTotal / 2 ** 20),
       cpus,
       osType: os,
+      cgroupVersion: info.CgroupVersion,
     };
   } catch {
     return {};
@@ -102,6 +105,15 @@ export function engineWarnings(
   return [
     'On OrbStack, kind 0.32 or newer can cut off pods that have a NetworkPolicy: if the shop does not become ready, add `--set networkPolicy.enabled=false`.',
   ];
+}
+
+/** Returns a warning for a new cluster under cgroup v1. It is no refusal, because an older node image still works. */
+export function cgroupWarning({ cgroupVersion, product }: Engine): string | undefined {
+  if (cgroupVersion !== '1') return undefined;
+  const cure = product?.endsWith('WSL 2')
+    ? 'run `wsl --update` and `wsl --shutdown` in Windows'
+    : 'boot its machine with `systemd.unified_cgroup_hierarchy=1`';
+  return `Docker uses cgroup v1, on which Kubernetes 1.35 and newer do not start, as under kind 0.31. If the cluster fails to start, ${cure}.`;
 }
 
 /** Returns the value for `minikube start --memory`, which must not exceed the engine's memory in whole MiB. */

@@ -54,14 +54,15 @@ export class HelmRelease {
 
   /** Returns the values that the next upgrade reuses, or undefined if the shop is not installed. */
   async readValues(): Promise<Mapping | undefined> {
-    const revisions = await this.listRevisions();
-    const current = revisions.findLast(({ status }) => status === 'deployed') ?? revisions.at(-1);
+    const current = await this.findCurrent();
     return current === undefined || current.status === 'uninstalled' ? undefined : this.valuesOf(current);
   }
 
-  /** Returns the manifest of the latest revision. */
-  readManifest(): Promise<string> {
-    return this.shell.read(this.helm('get', 'manifest', releaseName));
+  /** Returns the manifest of the revision that `readValues` reads. A later, failed revision is nothing to restore. */
+  async readManifest(): Promise<string> {
+    const current = await this.findCurrent();
+    const revision = current === undefined ? [] : ['--revision', `${current.revision}`];
+    return this.shell.read(this.helm('get', 'manifest', releaseName, ...revision));
   }
 
   async listWorkloads(): Promise<Workload[]> {
@@ -110,6 +111,11 @@ export class HelmRelease {
     const selector = `${ofRelease},app.kubernetes.io/component=${service}-canary`;
     const command = this.kubectl('delete', 'statefulsets,services', '--selector', selector);
     return this.shell.run('remove the canary of a failed upgrade', command);
+  }
+
+  private async findCurrent(): Promise<Revision | undefined> {
+    const revisions = await this.listRevisions();
+    return revisions.findLast(({ status }) => status === 'deployed') ?? revisions.at(-1);
   }
 
   private listRevisions(): Promise<Revision[]> {

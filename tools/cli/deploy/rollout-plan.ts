@@ -1,6 +1,7 @@
 // Decides which workloads an upgrade replaces, and in which order.
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
+import { rolloutRankOf } from '#contract/membership/rollout-order.js';
 import { componentOf, imagesOf, type Workload } from './rollout-state.js';
 
 export interface Step {
@@ -16,14 +17,6 @@ export interface Plan {
   readonly wholeBecause?: string;
 }
 
-/**
- * Services with several instances come first, so that a mistake in shared code stops the rollout where it costs no
- * request. A service comes before its callers. `*` stands for the monolith and for added services.
- */
-const sequence = [
-  ...['account', 'inventory', '*', 'coordinator', 'order', 'search'],
-  ...['store', 'database-failover', 'control-plane', 'front-door', 'console', 'traffic'],
-];
 const workloadKinds = ['StatefulSet', 'Deployment'];
 const kindsThatPodsNeed = ['Secret', 'ConfigMap', 'Service', 'ServiceAccount', 'NetworkPolicy'];
 
@@ -75,7 +68,6 @@ export function planRollout(recorded: string, wanted: string, live: readonly Wor
   const foundation = down.find((component) => /(^|-)postgres$|^(store|database-failover)$/.test(component));
   if (foundation && steps.length > 0) return { steps: [], wholeBecause: `${foundation} has no ready pod` };
   // A workload without a ready pod has nothing to lose, and the other workloads may need it.
-  const rankOf = ({ component }: Step): number =>
-    down.includes(component) ? -1 : sequence.indexOf(sequence.includes(component) ? component : '*');
+  const rankOf = ({ component }: Step): number => (down.includes(component) ? -1 : rolloutRankOf(component));
   return { steps: steps.sort((one, other) => rankOf(one) - rankOf(other)) };
 }

@@ -51,6 +51,8 @@ export interface PodState {
   readonly component: string;
   readonly images: string;
   readonly restarts: number;
+  /** True while a container is being created, which includes the pull of its image. */
+  readonly isCreating: boolean;
   /** Why a container does not run, in the words of Kubernetes. */
   readonly problem: string | undefined;
   /** The details of the problem, such as the error of a pull. */
@@ -109,6 +111,9 @@ function podState(pod: Pod, workload: Workload | undefined): PodState {
     component,
     images,
     restarts,
+    isCreating: containers.some(({ state }) =>
+      /^(ContainerCreating|PodInitializing)$/.test(state.waiting?.reason ?? ''),
+    ),
     problem,
     message: blocked?.message,
   };

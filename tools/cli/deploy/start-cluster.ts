@@ -5,7 +5,7 @@ import { kubeVersionOption } from '#kube/chart-needs.js';
 import { valueAt, type Mapping } from '#launcher/values/mapping.js';
 import { checkTools } from './check-tools.js';
 import type { Cluster } from './clusters.js';
-import { engineProblems, engineWarnings, loopbackProxies, readEngine } from './engine.js';
+import { cgroupWarning, engineProblems, engineWarnings, loopbackProxies, readEngine } from './engine.js';
 import { chart, releaseName } from './helm-release.js';
 import { helmOptions, type DeployOptions } from './options.js';
 import type { Shell } from './shell.js';
@@ -32,6 +32,7 @@ export async function startCluster(
   // The size of an existing cluster is the user's choice, and it may already run the small shop.
   if (hasTools && engine.product !== 'Podman' && (await cluster.exists())) {
     await cluster.resume();
+    await bypassProxy(shell, cluster);
     return true;
   }
   shortcomings.push(...checkDockerProxies());
@@ -40,8 +41,24 @@ export async function startCluster(
   // Finds bad values before the cluster is created.
   if (hasTools)
     await shell.read(['helm', 'template', releaseName, chart, kubeVersionOption, ...helmOptions(options)]);
+  const warning = cgroupWarning(engine);
+  if (warning !== undefined) shell.progress.line(`! ${warning}`);
   await cluster.create(engine);
+  await bypassProxy(shell, cluster);
   return !shell.isDryRun;
+}
+
+/** minikube's API server has the address of its node, which a company's proxy cannot reach. That of kind is on loopback. */
+async function bypassProxy(shell: Shell, { tool, name }: Cluster): Promise<void> {
+  const { env } = process;
+  if (tool !== 'minikube' || !(env['HTTPS_PROXY'] || env['https_proxy'])) return;
+  const address = (await shell.tryRead(['minikube', 'ip', '--profile', name]))?.trim();
+  const exempt = (env['NO_PROXY'] || env['no_proxy'] || '').split(',').filter(Boolean);
+  if (!address || exempt.includes(address)) return;
+  env['NO_PROXY'] = [...exempt, address].join(',');
+  shell.progress.line(
+    `! kubectl must reach the node without the proxy. For your own commands, run \`export NO_PROXY=${env['NO_PROXY']}\`.`,
+  );
 }
 
 /** Docker's client passes the proxies of its settings to each build and each node, and no variable overrides them. */

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
 import { ofRelease, type HelmRelease } from './helm-release.js';
+import { PodPatience, timeoutMinutes } from './pod-patience.js';
 import {
   componentOf,
   rolloutState,
@@ -12,12 +13,6 @@ import type { Shell } from './shell.js';
 
 /** Each poll costs kubectl almost half a second of CPU time, which the starting pods need. */
 const pollIntervalMs = 4_000;
-const timeoutMinutes = 15;
-/** After its first problem, a pod has this many restarts and this much time to become ready. */
-const maxRestarts = 3;
-const maxProblemMs = 120_000;
-/** While one workload is replaced, the rest of the shop runs, so a new pod has no reason to crash more often. */
-const maxRestartsInTurn = 2;
 
 /** A pod crashes again and again, or cannot be created. */
 export class BrokenPod extends Failure {}
@@ -29,15 +24,7 @@ export class BrokenPod extends Failure {}
 export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workload): Promise<PodState[]> {
   const selector = workload ? `${ofRelease},app.kubernetes.io/component=${componentOf(workload)}` : ofRelease;
   const list = release.kubectl('get', 'statefulsets,deployments,pods', '--selector', selector);
-  const deadlineMs = performance.now() + timeoutMinutes * 60_000;
-  const firstProblems = new Map<string, { restarts: number; atMs: number }>();
-  const isBroken = ({ uid, state, problem, restarts }: PodState): boolean => {
-    if (state !== 'starting' || problem === undefined) return false;
-    if (workload && restarts >= maxRestartsInTurn) return true;
-    const first = firstProblems.get(uid) ?? { restarts, atMs: performance.now() };
-    firstProblems.set(uid, first);
-    return restarts - first.restarts >= maxRestarts || performance.now() - first.atMs > maxProblemMs;
-  };
+  const patience = new PodPatience(performance.now(), workload !== undefined);
   return shell.progress.step(`wait for ${workload ? componentOf(workload) : 'all pods'}`, async (report) => {
     for (;;) {
       // This command returns at the end of the rollout, and does not poll. But it does not notice a broken pod.
@@ -55,14 +42,18 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
         (await shell.readJson<{ items: KubernetesObject[] }>(list)).items,
       );
       if (unfinished.length === 0) return pods;
+      const pulled = await listPulledImages(shell, release, pods);
+      const nowMs = performance.now();
+      if (pulled.length > 0) patience.notePull(nowMs);
+      const pulls = pulled.length > 0 ? `pulling ${pulled.join(', ')}; ` : '';
       report(
-        `${pods.filter(({ state }) => state === 'ready').length} of ${pods.length} updated and ready; ${unfinished.join(', ')}`,
+        `${pulls}${pods.filter(({ state }) => state === 'ready').length} of ${pods.length} updated and ready; ${unfinished.join(', ')}`,
       );
-      const broken = pods.find(isBroken);
+      const broken = pods.find((pod) => patience.isBroken(pod, nowMs));
       if (broken !== undefined) throw await explain(shell, release, broken);
-      if (performance.now() > deadlineMs)
+      if (patience.isOver(nowMs))
         throw new Failure(
-          `Not ready after ${timeoutMinutes} minutes: ${unfinished.join(', ')}. See \`${release.kubectl('get', 'pods').join(' ')}\`, and "Troubleshooting" in docs/kubernetes.md.`,
+          `Not ready after ${timeoutMinutes} minutes: ${pulls}${unfinished.join(', ')}. See \`${release.kubectl('get', 'pods').join(' ')}\`, and "Troubleshooting" in docs/kubernetes.md.`,
         );
       const stuck = pods.filter(({ state }) => state === 'stuck').map(({ name }) => name);
       if (stuck.length > 0)
@@ -73,6 +64,26 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
       await delay(workload ? pollIntervalMs / 4 : pollIntervalMs);
     }
   });
+}
+
+/** Returns the images that nodes are pulling. A pod's status does not tell a pull from a missing volume, but its events do. */
+async function listPulledImages(
+  shell: Shell,
+  release: HelmRelease,
+  pods: readonly PodState[],
+): Promise<string[]> {
+  const creating = pods.filter(({ isCreating }) => isCreating);
+  if (creating.length === 0) return [];
+  const { items } = await shell.readJson<{ items: { involvedObject: { uid?: string } }[] }>(
+    release.kubectl('get', 'events', '--field-selector', 'reason=Pulling'),
+  );
+  const pulling = creating.filter(({ uid }) =>
+    items.some(({ involvedObject }) => involvedObject.uid === uid),
+  );
+  // The image of the working tree is loaded into the nodes.
+  return [...new Set(pulling.flatMap(({ images }) => images.split(' ')))].filter(
+    (image) => !image.includes(':tree-'),
+  );
 }
 
 async function explain(shell: Shell, release: HelmRelease, pod: PodState): Promise<Failure> {

@@ -1,0 +1,63 @@
+// The states of the pods are imitated, and time is virtual.
+import { expect, it } from '@jest/globals';
+import { PodPatience } from './pod-patience.js';
+import { HelmRelease } from './helm-release.js';
+import { waitForPods } from './wait-for-pods.js';
+
+/** Returns the minute in which the deploy gives up on a pod that never starts. */
+function minuteOfEnd(problem, pullMinutes) {
+  const patience = new PodPatience(0, false);
+  for (let nowMs = 0; ; nowMs += 4_000) {
+    if (nowMs < pullMinutes * 60_000) patience.notePull(nowMs);
+    const restarts = problem === 'CrashLoopBackOff' ? Math.floor(nowMs / 200_000) : 0;
+    if (
+      patience.isBroken({ uid: 'a', state: 'starting', problem, restarts }, nowMs) ||
+      patience.isOver(nowMs)
+    )
+      return Math.round(nowMs / 60_000);
+  }
+}
+
+it.each([
+  ['CrashLoopBackOff', 0, 2],
+  ['CrashLoopBackOff', 25, 32],
+  ['ImagePullBackOff', 25, 2],
+  [undefined, 0, 15],
+  [undefined, 25, 40],
+  [undefined, Infinity, 75],
+])(
+  'a pod with the problem %s, beside a pull of %d minutes, has %d minutes',
+  (problem, pullMinutes, minutes) => {
+    expect(minuteOfEnd(problem, pullMinutes)).toBe(minutes);
+  },
+);
+
+it.each([
+  ['a pull with its image', [{ involvedObject: { uid: 'a' } }], 'pulling postgres:18; 0 of 1'],
+  ['no pull for a pod that waits for something else', [{ involvedObject: { uid: 'other' } }], '0 of 1'],
+])('names %s', async (_, events, beginning) => {
+  const labels = { 'app.kubernetes.io/component': 'postgres' };
+  const spec = { containers: [{ image: 'postgres:18' }] };
+  const items = [
+    { kind: 'StatefulSet', metadata: { labels }, spec: { replicas: 1, template: { spec } }, status: {} },
+    {
+      kind: 'Pod',
+      metadata: { uid: 'a', labels, ownerReferences: [{ kind: 'StatefulSet' }] },
+      spec,
+      status: {
+        phase: 'Pending',
+        containerStatuses: [{ restartCount: 0, state: { waiting: { reason: 'ContainerCreating' } } }],
+      },
+    },
+  ];
+  const stopAtReport = (text) => {
+    throw new Error(text);
+  };
+  const shell = {
+    readJson: async (words) => ({ items: words.includes('events') ? events : items }),
+    progress: { step: (_title, work) => work(stopAtReport) },
+  };
+  await expect(waitForPods(shell, new HelmRelease(shell, 'kind'))).rejects.toThrow(
+    new RegExp(`^${beginning}`),
+  );
+});

@@ -79,9 +79,11 @@ export class Notes {
 }
 
 /** Asserts that each order that the coordinator has confirmed has a row in the shipping service's table. */
-export async function checkShipments({ customer, repaired }: Runner, servers: Servers): Promise<void> {
+export async function checkShipments({ customer }: Runner, servers: Servers): Promise<void> {
   const primary = await servers.primaryOf('shipping');
   const rows = await primary.sql('shipping', 'SELECT order_id FROM shipping.shipments');
+  // A repair may have undone an order that the customer was told is confirmed.
+  const repaired = customer!.history.events.flatMap((event) => (event.kind === 'repair' ? [event.id] : []));
   const shipped = new Set([...rows.map((row) => row['order_id']), ...repaired]);
   const orders = customer!.confirmed.filter(
     ({ kind, body, answer }) => kind === 'order' && answer!.body['protocol'] === body.protocol,

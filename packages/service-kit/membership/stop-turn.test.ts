@@ -7,6 +7,14 @@ const viewWithout = (...absent) => ({
   members: all.filter((name) => !absent.includes(name)).map((name) => ({ name, state: 'alive' })),
 });
 
+const viewWithLeaving = (names) => ({
+  members: all.map((name) => ({
+    name,
+    service: name.slice(0, -2),
+    state: names.includes(name) ? 'leaving' : 'alive',
+  })),
+});
+
 function calmShop() {
   const replacements = new Replacements();
   replacements.observe(viewWithout(), -60_000);
@@ -51,6 +59,28 @@ describe('the turn to stop', () => {
     const replacements = calmShop();
     replacements.observe(viewWithout('order-2'), -40_000);
     expect([replacements.turnAtMs('account', 0), replacements.turnAtMs('order', 0)]).toEqual([0, 2_000]);
+  });
+
+  it.each([
+    ['both instances of account', ['account-1', 'account-2'], true],
+    ['one instance each of two services', ['account-2', 'inventory-2'], false],
+    ['both instances of an added service', ['shipping-1', 'shipping-2'], false],
+  ])('after the end of %s (%j), comes at once: %s', (_, names, isAtOnce) => {
+    const replacements = calmShop();
+    replacements.observe(viewWithLeaving(names), 100);
+    // The control plane may stop next.
+    replacements.observe(undefined, 200);
+    expect(replacements.turnAtMs('order', 0) === 0).toBe(isAtOnce);
+  });
+
+  it('comes at once in a shop with single instances only after two services have ended', () => {
+    const replacements = calmShop();
+    const removed = services.map((service) => `${service}-2`);
+    replacements.observe(viewWithLeaving(removed), -50_000);
+    replacements.observe(viewWithLeaving([...removed, 'account-1']), 0);
+    expect(replacements.turnAtMs('order', 0)).toBeGreaterThan(30_000);
+    replacements.observe(viewWithLeaving([...removed, 'account-1', 'inventory-1']), 34_000);
+    expect(replacements.turnAtMs('order', 0)).toBe(0);
   });
 
   it('waits for an unavailable control plane, but not for ever', () => {

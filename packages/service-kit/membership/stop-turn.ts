@@ -19,6 +19,8 @@ const nextInstanceMs = 6_000;
 const slotMs = 500;
 /** The slot after a member has not returned in time. The node may then be so busy that a new view needs seconds. */
 const busySlotMs = 4_000;
+/** The shop cannot sell without these services. */
+const neededServices = ['account', 'inventory', 'coordinator', 'order'];
 const pollMs = 100;
 const lookUpIntervalMs = 1_000;
 
@@ -27,6 +29,10 @@ export class Replacements {
   private present = new Set<string>();
   /** The time at which each member has last left or returned, by its name. */
   private readonly changedAtMs = new Map<string, number>();
+  /** The service of each member of `neededServices` that has announced its end, and has not returned, by its name. */
+  private readonly leavers = new Map<string, string>();
+  /** The leavers whose service has no serving instance. */
+  private lastLeavers: string[] = [];
 
   /** @param view undefined while the control plane is unavailable, which counts as the absence of all members */
   observe(view: View | undefined, nowMs: number): void {
@@ -35,10 +41,26 @@ export class Replacements {
     for (const name of [...this.present, ...present])
       if (present.has(name) !== this.present.has(name)) this.changedAtMs.set(name, nowMs);
     this.present = present;
+    if (view === undefined) return;
+    for (const { name, service, state } of view.members)
+      if (state === 'leaving' && neededServices.includes(service)) this.leavers.set(name, service);
+      else if (present.has(name)) this.leavers.delete(name);
+    const served = new Set(serving.map(({ service }) => service));
+    this.lastLeavers = [...this.leavers].filter(([, service]) => !served.has(service)).map(([name]) => name);
+  }
+
+  /**
+   * True if the whole shop is being stopped, as when its namespace is deleted or its only node shuts down. A rollout
+   * leaves a service without an instance only if that service has just one, and never two such services at a time.
+   */
+  private isShopStopping(askedAtMs: number): boolean {
+    const isRecent = (name: string): boolean => (this.changedAtMs.get(name) ?? 0) + maxAbsenceMs > askedAtMs;
+    return this.lastLeavers.filter(isRecent).length > 1;
   }
 
   /** Returns the time at which an instance of `service` may stop, unless the view changes before. */
   turnAtMs(service: string, askedAtMs: number): number {
+    if (this.isShopStopping(askedAtMs)) return askedAtMs;
     const rank = rolloutRankOf(service);
     const turnsMs = [...this.changedAtMs].map(([name, atMs]) => {
       const [, itsService, ordinal] = /^(.*)-(\d+)$/.exec(name) ?? [];

@@ -15,9 +15,18 @@ interface Preview {
   readonly manifest: string;
   /** The name of a Job that must run before any workload changes. */
   readonly hook: string | undefined;
-  /** The manifest of Helm's latest revision. Empty if the shop is not installed. */
+  /** False under Helm 3, and under Helm 4 for a release that Helm 3 has installed. */
+  readonly appliesOnServer: boolean;
+  /** The manifest of Helm's current revision. Empty if the shop is not installed. */
   readonly recorded: string;
   readonly live: readonly Workload[];
+}
+
+/** The parts of Helm's dry run that deploy reads. */
+interface DryRun {
+  readonly manifest: string;
+  readonly hooks?: readonly { name: string; events: string[] }[];
+  readonly apply_method?: string;
 }
 
 /** Lets Helm check and render an upgrade. */
@@ -29,10 +38,12 @@ export async function previewUpgrade(
 ): Promise<Preview> {
   // Helm's validation would take another second, and the API server validates each object that is applied.
   const dryRun = [...upgrade, '--disable-openapi-validation', '--dry-run=server'];
-  const { manifest, hooks } = await shell.progress
-    .step('check the values', () =>
-      shell.readJson<{ manifest: string; hooks?: { name: string; events: string[] }[] }>(dryRun),
-    )
+  const {
+    manifest,
+    hooks,
+    apply_method: applyMethod,
+  } = await shell.progress
+    .step('check the values', () => shell.readJson<DryRun>(dryRun))
     .catch((cause: Error) => {
       throw new Failure(`${cause.message}\nThis was only Helm's dry run, so the shop is unchanged.`, {
         cause,
@@ -41,6 +52,7 @@ export async function previewUpgrade(
   return {
     manifest,
     hook: hooks?.find(({ events }) => events.includes('pre-upgrade'))?.name,
+    appliesOnServer: applyMethod === 'ssa',
     recorded: isInstalled ? await release.readManifest() : '',
     live: isInstalled ? await release.listWorkloads() : [],
   };
@@ -60,14 +72,10 @@ export async function rollOut(
   if (wholeBecause) shell.progress.line(`Helm applies this change in one step, because ${wholeBecause}.`);
   const apply = async (title: string, workload: Workload): Promise<void> => {
     const file = join(folder, `${workload.metadata.name}.json`);
-    const annotations = {
-      'meta.helm.sh/release-name': releaseName,
-      'meta.helm.sh/release-namespace': releaseName,
-    };
-    writeFileSync(file, JSON.stringify(mergeValues({ ...workload }, { metadata: { annotations } }), null, 2));
+    const { content, words } = (preview.appliesOnServer ? asApply : asPatch)(workload, file);
+    writeFileSync(file, JSON.stringify(content, null, 2));
     // With another field manager, Helm 4 would refuse the next change of these fields as a conflict.
-    const asHelm = ['--server-side', '--field-manager', 'helm', '--force-conflicts'];
-    await shell.run(title, release.kubectl('apply', '--filename', file, ...asHelm));
+    await shell.run(title, release.kubectl(...words, '--field-manager', 'helm'));
     await waitForPods(shell, release, workload);
   };
   const names = steps.map(({ component }) => component);
@@ -88,4 +96,29 @@ export async function rollOut(
       throw new Failure(lines.join('\n'), { cause });
     }
   }
+}
+
+/** The arguments of kubectl that change a workload, and the content of the file that they name. */
+interface Change {
+  readonly content: unknown;
+  readonly words: Words;
+}
+
+function asApply(workload: Workload, file: string): Change {
+  const annotations = {
+    'meta.helm.sh/release-name': releaseName,
+    'meta.helm.sh/release-namespace': releaseName,
+  };
+  return {
+    content: mergeValues({ ...workload }, { metadata: { annotations } }),
+    words: ['apply', '--filename', file, '--server-side', '--force-conflicts'],
+  };
+}
+
+/** An apply on the server cannot remove a field that Helm has written from the client, so this replaces the pods' template. */
+function asPatch({ kind, metadata, spec }: Workload, file: string): Change {
+  return {
+    content: [{ op: 'replace', path: '/spec/template', value: spec.template }],
+    words: ['patch', `${kind.toLowerCase()}/${metadata.name}`, '--type', 'json', '--patch-file', file],
+  };
 }

@@ -92,6 +92,7 @@ const clusterRows: Row[] = [
   ['autoscaler', 8.5, '^an autoscaler'],
   ...formerReleases.map((commit): Row => [`upgrade/${commit}`, 11, `^orders of ${commit}`]),
   ['deploy-under-orders', 16, '^deploy under orders'],
+  ['unkind-deploy', 20, '^unkind deploy'],
   ['storage', 19, '^persistence: ', '^a second sync', '^a PostgreSQL like'],
 ];
 const userRows: Row[] = [

@@ -38,7 +38,7 @@ export class DeployedShop {
     );
     // After a failure, the namespace stays for its logs.
     const figures = await withOptions(`--cluster ${kindCluster}`);
-    await run('kubectl', 'delete', 'namespace', shop);
+    await run('kubectl', 'delete', 'namespace', shop, '--ignore-not-found');
     return figures;
   }
 

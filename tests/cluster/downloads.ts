@@ -26,7 +26,7 @@ export function downloadPrograms(lock: number): void {
   requireProgram('mmdebstrap');
   requireProgram('ip', 'iproute2');
   requireProgram('ps', 'procps');
-  const parts = ['programs', 'engine', 'node', 'nodejs', 'servers'];
+  const parts = ['programs', 'helm-3', 'engine', 'node', 'nodejs', 'servers'];
   execFileSync(path.join(root, 'tests/cluster/engine/download.sh'), [cacheFolder, ...parts], {
     stdio: ['ignore', 'inherit', 'inherit', lock],
   });

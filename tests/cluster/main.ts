@@ -24,6 +24,7 @@ import {
 import { describePods } from './pods.js';
 import { createNamespace, removeNamespace } from './release.js';
 import { followTutorial } from './tutorial-check.js';
+import { checkUnkindDeploy } from './unkind-deploy-check.js';
 
 const image = 'tristate:0.7.0';
 
@@ -126,13 +127,18 @@ function selectChecks(
     () => checkDeployUnderOrders(target, repeat ?? 1),
     asUser,
   ];
+  const unkind: Check = [
+    'unkind deploy: late images, umask 077, Helm 3, and the deletion of the namespace',
+    () => checkUnkindDeploy(target),
+    asUser,
+  ];
   const tutorial: Check = [
     "the developer's tutorial needs at most 3 GiB",
     () => followTutorial(target),
     asUser,
   ];
   const ofChart = new ChartChecks(target).all();
-  const all = [...(minikube ? [] : [...ofChart, underOrders]), loop, tutorial];
+  const all = [...(minikube ? [] : [...ofChart, underOrders, unkind]), loop, tutorial];
   const matches = patterns.flatMap((pattern) => findMatches(all, pattern, command));
   const byDefault = minikube ? [tutorial] : all;
   const chosen = patterns.length === 0 ? [...byDefault] : matches;

@@ -11,6 +11,8 @@ shift
 declare -rA recipes=(
   [programs]='conda-forge kubernetes-kind=0.31 minikube=1.38 kubernetes-helm=4 coredns
     kubernetes-server=1.34.3 kubernetes-node=1.34.3 kubernetes-client=1.34.3'
+  # The oldest Helm that deploy accepts.
+  [helm-3]='conda-forge kubernetes-helm=3.14'
   # The root folder of Docker. The stand-ins also take containerd, etcd and the CNI plugins from it.
   [engine]='forky docker.io docker-cli docker-buildx containerd runc iptables iproute2 procps catatonit
     etcd-server containernetworking-plugins'

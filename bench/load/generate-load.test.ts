@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
+import { Recorder } from '#load/recorder.js';
 import { generateLoad, ordersOf } from './generate-load.js';
 
 test('each order has a new key and the token of its customer, and every response is counted', async () => {
@@ -45,3 +46,14 @@ test('each reader asks for the path of its own customer, and the reads are count
   expect([...seen].sort()).toEqual(['/a Bearer a', '/b Bearer b']);
   expect(servers['replica/a'] + servers['replica/b']).toBe(2 * perSecond);
 }, 60_000);
+
+test('a response counts for the second in which it arrives, although its request was sent in the warm-up', () => {
+  const recorder = new Recorder([{ name: 'bench', expected: [201] }], 3_000, 'same', true);
+  const request = { kind: 0, client: 0, dueMs: 10, earlier: [] };
+  for (const doneMs of [900, 2_500, 3_100]) recorder.answered(request, { status: 201, servedBy: '' }, doneMs);
+  expect(recorder.takeReports()).toMatchObject([
+    { second: 0, inTime: 1 },
+    { second: 2, inTime: 1 },
+    { second: 3, inTime: 0 },
+  ]);
+});

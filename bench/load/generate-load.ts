@@ -53,17 +53,19 @@ export async function generateLoad({
     clientHeaders: tokens.map((token) => `Authorization: Bearer ${token}`),
     groupHeader: 'x-read-from',
     workers: 1,
+    // All clients send their first request in the warm-up. If responses take seconds, these requests are most of the run.
+    countsOnArrival: true,
   };
   let cpuUs = 0;
   const load = await runLoad(plan, {
     onMessage: (message) => message.kind === 'end' && (cpuUs = message.cpuUs ?? 0),
   });
-  const measured = load.seconds.slice(1);
+  const measured = load.seconds.slice(1, 1 + Math.ceil(seconds));
   const latency = new Histogram();
   for (const second of measured) latency.add(second.latency.toCounts());
   const losses = Object.entries(load.total.errors).filter(([kind]) => !kind.startsWith('status '));
   return {
-    perSecond: latency.count / seconds,
+    perSecond: measured.reduce((sum, { inTime }) => sum + inTime, 0) / seconds,
     p50Ms: latency.quantileUs(0.5) / 1_000,
     p99Ms: latency.quantileUs(0.99) / 1_000,
     statuses: { ...load.kinds.get('bench')?.statuses, ...Object.fromEntries(losses) },

@@ -80,6 +80,8 @@ export interface LoadPlan {
   readonly pods?: number;
   /** Records each request, in `log` and `requests` of the result. */
   readonly keepLog?: boolean;
+  /** Counts a response for the second in which it arrives, instead of the second for which its request was scheduled. */
+  readonly countsOnArrival?: boolean;
 }
 
 /** Plan of one process. It sends every `workers`-th request, starting with number `worker`. */

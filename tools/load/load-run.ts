@@ -38,7 +38,7 @@ export class LoadRun {
     private readonly log?: Pick<RequestLog, 'answered' | 'lost'>,
   ) {
     this.pacer = new Pacer(plan.beginsAtEpochMs - performance.timeOrigin);
-    this.recorder = new Recorder(plan.kinds, plan.durationMs, plan.retry?.key);
+    this.recorder = new Recorder(plan.kinds, plan.durationMs, plan.retry?.key, plan.countsOnArrival);
     this.retries =
       plan.retry && new Retries(plan.retry, plan.seed, this.pacer, (one) => this.pool.submit(one));
     const readsDetails = plan.keepLog === true || plan.retry !== undefined;

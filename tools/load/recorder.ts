@@ -94,6 +94,7 @@ export class Recorder {
     private readonly kinds: readonly RequestKind[],
     private readonly durationMs: number,
     private readonly key: RetryKey = 'same',
+    private readonly countsOnArrival = false,
   ) {
     this.expected = kinds.map((kind) => new Set(kind.expected));
   }
@@ -132,7 +133,7 @@ export class Recorder {
   answered(request: TimedRequest, head: ResponseHead, doneMs: number): void {
     if (request.dueMs < 0) return;
     const { status, servedBy, code } = head;
-    const second = this.secondOf(request);
+    const second = this.secondOf(this.countsOnArrival ? { dueMs: doneMs } : request);
     const name = this.nameOf(request);
     const statuses = (second.statuses[name] ??= {});
     statuses[status] = (statuses[status] ?? 0) + 1;
@@ -192,7 +193,7 @@ export class Recorder {
     return this.kinds[kind]?.name ?? '';
   }
 
-  private secondOf({ dueMs }: TimedRequest): Second {
+  private secondOf({ dueMs }: Pick<TimedRequest, 'dueMs'>): Second {
     const number = Math.floor(dueMs / 1000);
     const known = this.seconds.get(number);
     if (known !== undefined) return known;

@@ -6,7 +6,6 @@ import { joinUpdate } from '#contract/console/balancing-comparison.js';
 import { openOperatorSession } from '../../e2e/console-session.js';
 import { useShop } from '../../e2e/shop.js';
 import { waitUntil } from '../../e2e/wait-until.js';
-import { itIf } from '../../run/it-if.js';
 
 /** "Try all six" with one slow instance, through the console's API. `TOURS=10` repeats each test's tour ten times. */
 const tours = Number(process.env['TOURS'] ?? 1);
@@ -59,10 +58,14 @@ async function runTours() {
   return results;
 }
 
-// On a busy machine, a tour may rightly name no winner. So this test runs only if you ask for tours.
-itIf(process.env['TOURS'] !== undefined)(
+// On a busy machine, a tour may rightly name no winner. So a winner is required only if you ask for tours.
+it(
   'names least-conn and random-two on a quiet machine',
-  async () => expect(await runTours()).toEqual(Array(tours).fill(rightWinners)),
+  async () => {
+    const mustName = process.env['TOURS'] !== undefined;
+    const judged = (await runTours()).filter((winners) => mustName || winners.length > 0);
+    expect(judged).toEqual(judged.map(() => rightWinners));
+  },
   tours * maxTourMs,
 );
 

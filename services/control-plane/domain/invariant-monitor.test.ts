@@ -11,7 +11,7 @@ const down = new Problem('upstream-unavailable');
 
 /**
  * Runs one check for each element of `results`, in virtual time. Returns the value of the gauge `invariant_violated`
- * after each check, a function that reads a metric, and the virtual time at the end.
+ * after each check, a function that reads a metric, and the pause after each check.
  */
 async function play(results, { intervalMs = 15_000, durationMs = 100 } = {}) {
   const registry = new Registry();
@@ -20,8 +20,8 @@ async function play(results, { intervalMs = 15_000, durationMs = 100 } = {}) {
   let nowMs = 0;
   const monitor = new InvariantMonitor({
     check: async () => {
-      nowMs += durationMs;
       const result = left.shift();
+      nowMs += result.durationMs ?? durationMs;
       if (result === down) throw down;
       return { ok: result.ok, laws: [{ name: 'every order is paid', expected: '', actual: '', ...result }] };
     },
@@ -30,13 +30,14 @@ async function play(results, { intervalMs = 15_000, durationMs = 100 } = {}) {
     logger: { warn: () => undefined },
     nowMs: () => nowMs,
   });
-  const gauge = [];
+  const [gauge, pausesMs] = [[], []];
   while (left.length > 0) {
     const pauseMs = await monitor.runCheck();
     nowMs += pauseMs;
+    pausesMs.push(pauseMs);
     gauge.push((await read('invariant_violated')) ?? 'absent');
   }
-  return { gauge, read, nowMs };
+  return { gauge, read, pausesMs };
 }
 
 test.each([
@@ -60,9 +61,24 @@ test('a short interval does not shorten the time that a violation must last', as
   expect(gauge).toEqual([0, 0, 0, 0, 1]);
 });
 
-test('slow checks use 5 % of the time, also if they fail', async () => {
-  const { read, nowMs } = await play([holds, down, holds], { durationMs: 15_000 });
-  expect([await read('invariants_check_seconds_total'), nowMs / 1_000]).toEqual([45, 900]);
+test('checks that stay slow use 5 % of the time, also if they fail', async () => {
+  const { read, pausesMs } = await play([holds, holds, holds, holds, down, holds], { durationMs: 15_000 });
+  expect(await read('invariants_check_seconds_total')).toBe(90);
+  expect(pausesMs.slice(3)).toEqual([285_000, 285_000, 285_000]);
+});
+
+test('a check that has waited for a replica does not delay the next check', async () => {
+  const { pausesMs } = await play([holds, holds, holds, holds, { ...holds, durationMs: 6_000 }]);
+  expect(pausesMs.at(-1)).toBe(15_000);
+});
+
+test('slow checks confirm a violation after 15 s, and then return to their pace', async () => {
+  const results = [holds, holds, holds, holds, unpaid('a'), unpaid('a')];
+  const { gauge, pausesMs } = await play(results, { durationMs: 2_000 });
+  expect([gauge.slice(4), pausesMs.slice(4)]).toEqual([
+    [0, 1],
+    [15_000, 38_000],
+  ]);
 });
 
 test('a failed check is unknown, and does not count as the last check', async () => {

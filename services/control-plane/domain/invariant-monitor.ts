@@ -25,8 +25,13 @@ interface MonitorParts {
   readonly nowMs: () => number;
 }
 
-/** After a check, the monitor pauses at least 19 times as long as the check took. So checks use at most 5 % of the time. */
+/** The monitor pauses at least 19 times as long as a check takes. So checks use about 5 % of the time. */
 const pauseFactor = 19;
+/**
+ * The pause follows the fastest of this many checks. More data slows every check, whereas a single slow check has
+ * mostly waited, for example for a replica that hangs.
+ */
+const comparedChecks = 4;
 /**
  * A violation is reported once it has lasted this long, which is also the default wait of `verify`. After a crash, the
  * services disagree about the transactions in flight until the coordinator has finished those transactions.
@@ -34,10 +39,7 @@ const pauseFactor = 19;
 const confirmAfterMs = 15_000;
 /** The delay of the first check, unless the interval is shorter. The other services start during this time. */
 const firstCheckAfterMs = 15_000;
-/**
- * How long `probe` waits for a service. It is much shorter than the deadline of a check, because waiting counts towards
- * the duration of the check, and the next pause is `pauseFactor` times that duration.
- */
+/** How long `probe` waits for a service. It is much shorter than the deadline of a check, so that the next check is soon. */
 const probeTimeoutMs = 2_000;
 
 /** Checks the invariants periodically, and publishes the violations that persist. */
@@ -47,6 +49,8 @@ export class InvariantMonitor {
    */
   private firstSeenMs = new Map<string, ReadonlyMap<string, number>>();
   private readonly violated = new Map<string, boolean>();
+  /** The durations of the latest checks. The first checks are compared with 0. */
+  private durationsMs = [0];
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
 
@@ -75,7 +79,10 @@ export class InvariantMonitor {
     this.firstSeenMs = new Map(verdict?.laws.map((invariant) => [invariant.name, this.track(invariant)]));
     const durationMs = nowMs() - startedAtMs;
     publish({ durationMs, violated: verdict && this.violated });
-    return Math.max(intervalMs, pauseFactor * durationMs);
+    this.durationsMs = [...this.durationsMs, durationMs].slice(-comparedChecks);
+    const pauseMs = Math.max(intervalMs, pauseFactor * Math.min(...this.durationsMs));
+    const hasSuspect = verdict?.laws.some(({ name, ok }) => !ok && this.violated.get(name) !== true) === true;
+    return hasSuspect ? Math.min(pauseMs, confirmAfterMs) : pauseMs;
   }
 
   /**
@@ -119,8 +126,9 @@ export async function checkIfAvailable(books: Books, log: WorkingRecords | undef
       log && probe('coordinator', log),
     ]);
   await probeAll();
-  const ofReplicas = await checkInvariants(onReplicas(books), 0);
-  if (ofReplicas.ok) return ofReplicas;
+  // A replica that hangs fails this check, and must not hide a violation on the primaries.
+  const ofReplicas = await checkInvariants(onReplicas(books), 0).catch(() => undefined);
+  if (ofReplicas?.ok === true) return ofReplicas;
   const verdict = await checkInvariants(books, 0);
   // Probe again, and reject if a service has crashed during the check, because that may have caused the violation.
   if (!verdict.ok) await probeAll();

@@ -143,6 +143,29 @@ it('the dry run predicts repairs that compete for money and for points', async (
   expect(await sums()).toEqual({ confirmed: 3, taken: 3, shipped: 3, points: 0, balance: 0 });
 });
 
+it('a dry run whose time runs out in a sequence returns only the settled predictions', async () => {
+  const gids = await placeUnpaid(3);
+  const time = new AbortController();
+  const rehearseSequence = () => new Promise(() => time.abort());
+  const account = Object.assign(Object.create(books.account), { rehearseSequence });
+  expect(await predictRepairs({ ...books, account }, coordinators, gids, time.signal)).toMatchObject([
+    { gid: gids[0], result: 'committed' },
+  ]);
+});
+
+it('a repair that has changed nothing is refused, even if a service words its differences anew', async () => {
+  const [gid] = await placeUnpaid(1);
+  beforeUndo = async () => refuse('points-spent');
+  let readings = 0;
+  const rehearseRepair = async (request) => {
+    const reply = await books.inventory.rehearseRepair(request);
+    return { ...reply, differences: reply.differences.map((text) => `${text} (${(readings += 1)})`) };
+  };
+  const inventory = Object.assign(Object.create(books.inventory), { rehearseRepair });
+  const repairing = new RepairTransaction({ ...books, inventory }, racedBy(spendMoney), gid).run(false);
+  await expect(repairing).rejects.toMatchObject({ code: 'repair-refused' });
+});
+
 it('simultaneous repairs that count on the same money complete one order, and leave the others whole', async () => {
   const gids = await placeUnpaid(4);
   await changePoints(points, -4);

@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { errorCodes } from '#contract/errors/codes.js';
 import { classify } from '#contract/errors/outcome.js';
 import { Failure } from './failure.js';
@@ -69,4 +69,25 @@ test.each([
     throw new Failure('why', { answer: { ...ending, ...classify(ending) } });
   };
   expect((await repairAll({ ...shop, repair }, { pausesMs: [0, 0] })).repairs).toMatchObject([{ result }]);
+});
+
+test.each([
+  [1_000, 3],
+  [150_000, 1],
+])('a dry run that fails after %d ms has %d attempts, and announces each', async (tookMs, attempts) => {
+  let nowMs = 0;
+  const clock = jest.spyOn(Date, 'now').mockImplementation(() => nowMs);
+  const predictRepairs = async () => {
+    nowMs += tookMs;
+    throw new Failure('No response', { answer: { loss: 'lost', ...classify({ loss: 'lost' }) } });
+  };
+  const said = [];
+  const options = { isDryRun: true, pausesMs: [0, 0], onProgress: (text) => said.push(text) };
+  const ending = repairAll({ ...newShop(3), predictRepairs }, options).finally(() => clock.mockRestore());
+  await expect(ending).rejects.toThrow('No response');
+  expect(nowMs / tookMs).toBe(attempts);
+  expect(said).toEqual([
+    'Examining 3 transactions, for up to a minute.',
+    ...Array(attempts - 1).fill('No response. Trying again.'),
+  ]);
 });

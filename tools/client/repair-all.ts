@@ -19,12 +19,17 @@ const settleMs = 15_000;
 
 /** The pauses before the retries after a passing failure. Together they outlast a takeover and a database failover. */
 const retryPausesMs = [250, 500, 1_000, 2_000, 4_000, 8_000, 15_000];
+/** A dry run of many transactions can take a minute, so it is repeated only if it has failed within this time. */
+const maxDryRunRetryMs = 35_000;
+
 export interface RepairOptions {
   readonly isDryRun?: boolean | undefined;
   /** Default: about 30 s in total. */
   readonly pausesMs?: readonly number[];
   /** Gets the result of each transaction as soon as it is known. */
   readonly onResult?: ((outcome: RepairOutcome) => void) | undefined;
+  /** Gets a sentence before each long wait and each retry. */
+  readonly onProgress?: ((text: string) => void) | undefined;
 }
 
 /** After `refused`, nothing has changed. After `incomplete`, the detail says what is left. */
@@ -103,7 +108,8 @@ export async function repairAll(
     const gids = violatingGids(verdict);
     const predict = (): Promise<RepairOutcome[]> =>
       control.predictRepairs(gids.slice(0, maxPredictedRepairs));
-    if (gids.length > 0) repairs.push(...(await withRetries(predict, options)));
+    if (gids.length > 1) options.onProgress?.(`Examining ${gids.length} transactions, for up to a minute.`);
+    if (gids.length > 0) repairs.push(...(await withRetries(predict, options, maxDryRunRetryMs)));
     for (const outcome of repairs) options.onResult?.(outcome);
     const isPartial =
       gids.length > repairs.length || verdict.laws.some(({ orders = 0 }) => orders > gids.length);
@@ -127,14 +133,17 @@ function violatedNames({ laws }: Verdict): string[] {
 
 async function withRetries<Result>(
   call: () => Promise<Result>,
-  { pausesMs = retryPausesMs }: RepairOptions,
+  { pausesMs = retryPausesMs, onProgress }: RepairOptions,
+  maxRetryMs = Infinity,
 ): Promise<Result> {
+  const endsAtMs = Date.now() + maxRetryMs;
   for (const pauseMs of pausesMs) {
     try {
       return await call();
     } catch (error) {
-      const answer = error instanceof Failure ? error.answer : undefined;
-      if (answer === undefined || !isWorthRetrying(answer)) throw error;
+      if (!(error instanceof Failure) || error.answer === undefined) throw error;
+      if (!isWorthRetrying(error.answer) || Date.now() >= endsAtMs) throw error;
+      onProgress?.(`${error.message.replace(/\.$/, '')}. Trying again.`);
     }
     await sleep(pauseMs);
   }

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { z } from 'zod';
 import type { predictedRepairSchema } from '#contract/control/fault-schemas.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -11,8 +12,10 @@ import { announce } from './repair-transaction.js';
 type PredictedRepair = z.infer<typeof predictedRepairSchema>;
 
 const maxConcurrentExaminations = 4;
-/** Leaves time for the sequences before nginx ends the request. */
-const maxExaminingMs = 60_000;
+/** The time limit of a dry run, well before nginx ends the request. */
+const maxPredictingMs = 60_000;
+/** The share of that time for the examination of single transactions. The sequences get the rest. */
+const examiningShare = 0.5;
 
 /**
  * Returns the results that the repairs would have if they ran in the order of `gids`. It changes nothing. If time runs
@@ -26,29 +29,38 @@ export async function predictRepairs(
   books: Books,
   log: RepairLog,
   gids: readonly string[],
+  timeUp = AbortSignal.timeout(maxPredictingMs),
 ): Promise<PredictedRepair[]> {
+  const ended = once(timeUp, 'abort').then(() => undefined);
   const permits = new Semaphore(maxConcurrentExaminations);
-  const endsAtMs = performance.now() + maxExaminingMs;
+  const endsAtMs = performance.now() + examiningShare * maxPredictingMs;
   const examineInTime = async (gid: string): Promise<(Examination | PredictedRepair)[]> =>
     performance.now() < endsAtMs
       ? [await examine(books, log, gid).catch((error) => unfinished(gid, error))]
       : [];
   const alone = (await Promise.all(gids.map((gid) => permits.use(() => examineInTime(gid))))).flat();
   let sequence = alone.filter((found) => 'decision' in found);
-  for (let settled = 1; settled < sequence.length;) {
+  let settled = 1;
+  while (settled < sequence.length && !timeUp.aborted) {
     const previous = sequence;
-    sequence = [...previous.slice(0, settled), ...(await decideInSequence(books, previous)).slice(settled)];
+    const decided = await Promise.race([decideInSequence(books, previous, timeUp), ended]);
+    if (decided === undefined) break;
+    sequence = [...previous.slice(0, settled), ...decided.slice(settled)];
     const changed = sequence.findIndex(
       ({ decision }, at) => decision.action !== previous[at]?.decision.action,
     );
     settled = changed < 0 ? sequence.length : changed + 1;
   }
   const byGid = new Map(sequence.map((examination) => [examination.gid, examination]));
-  return alone.map((found) => ('decision' in found ? predict(byGid.get(found.gid) ?? found) : found));
+  const firstOpen = alone.findIndex(({ gid }) => gid === sequence[settled]?.gid);
+  return alone.slice(0, firstOpen < 0 ? undefined : firstOpen).map((found) => ('decision' in found ? predict(byGid.get(found.gid) ?? found) : found));
 }
 
-/** Decides each repair again, on the books that the present decisions of the earlier repairs would leave. */
-async function decideInSequence(books: Books, sequence: readonly Examination[]): Promise<Examination[]> {
+/**
+ * Decides each repair again, on the books that the present decisions of the earlier repairs would leave. Returns
+ * undefined if time runs out.
+ */
+async function decideInSequence(books: Books, sequence: readonly Examination[], timeUp: AbortSignal): Promise<Examination[] | undefined> {
   const copies = sequence.map(({ replies, ...examination }) => ({
     ...examination,
     replies: replies && { complete: new Map(replies.complete), undo: new Map(replies.undo) },
@@ -64,6 +76,7 @@ async function decideInSequence(books: Books, sequence: readonly Examination[]):
     }));
   });
   for (const [service, source] of sourcesOf(books)) {
+    if (timeUp.aborted) return undefined;
     // A sequence omits the search for unproven books, so a reply that has found such books stays in force.
     const own = steps.filter(({ replies }) => replies.has(service) && !replies.get(service)?.isUnproven);
     const answer = own.length === 0 ? undefined : await source.rehearseSequence?.({ steps: own });

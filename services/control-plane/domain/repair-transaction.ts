@@ -51,7 +51,7 @@ export class RepairTransaction {
     const first = await examine(books, coordinator, gid);
     if (isDryRun) return announce(first);
     let current = first;
-    let hasChanged = mayHaveBegun;
+    let hasChanged = false;
     for (let plans = 0; plans < maxPlans && 'plan' in current.decision; plans += 1) {
       const { decision } = current;
       const status = decision.action === 'undo' ? 'REJECTED' : 'CONFIRMED';
@@ -63,10 +63,15 @@ export class RepairTransaction {
           return { result: execution, detail: [...decision.changes, ...doubts].join('; ') };
       }
       current = await examine(books, coordinator, gid);
-      hasChanged ||= execution !== 'not-begun' || !isDeepStrictEqual(findLeft(current), findLeft(first));
+      // A coordinator may have changed a branch and died, before its successor answered `not-begun`.
+      hasChanged ||= execution !== 'not-begun' || !isDeepStrictEqual(countLeft(current), countLeft(first));
     }
     if ('changes' in current.decision)
       throw incomplete(current, ['Each plan has failed after its rehearsal']);
+    if (mayHaveBegun && !hasChanged && current.decision.action === 'refuse') {
+      const doubt = 'This attempt has changed nothing, but an interrupted attempt may have';
+      throw incomplete(current, [...new Set(current.decision.reasons), doubt]);
+    }
     return announce(current, hasChanged);
   }
 }
@@ -84,6 +89,13 @@ export function announce(examination: Examination, hasChanged = false): Repaired
   const reasons = [...new Set(decision.reasons)];
   if (hasChanged || isUndoing(facts) || decision.action === 'restore') throw incomplete(examination, reasons);
   throw new Problem('repair-refused', `${reasons.join('. ')}.`);
+}
+
+/** Returns for each direction how many branches of each service need a change. */
+function countLeft({ replies }: Examination): number[][] {
+  return [replies?.complete, replies?.undo].map((ofDirection) =>
+    [...(ofDirection?.values() ?? [])].map(({ differences }) => differences.length),
+  );
 }
 
 /** Returns the changes that each direction still needs. */

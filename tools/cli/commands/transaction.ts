@@ -20,6 +20,8 @@ interface RepairFlags extends ShopOptions {
 const onlyStoredRecords =
   'The stored records agree. A repair cannot see damage on which they all agree, such as an order that was placed twice.\n';
 
+const onProgress = (text: string): void => void process.stderr.write(`${text}\n`);
+
 export function addTransaction(program: Command): void {
   const transaction = addShopOptions(
     program
@@ -67,7 +69,7 @@ async function repair(gid: string | undefined, _: unknown, command: Command): Pr
   const { control } = await findShop(options);
   if (gid === undefined) return repairEverything(control, options);
   const { json, dryRun } = options;
-  const outcome = await repairOne(control, gid, { isDryRun: dryRun });
+  const outcome = await repairOne(control, gid, { isDryRun: dryRun, onProgress });
   if (json) printJson({ ...outcome, dryRun });
   else
     process.stdout.write(`${newRepairDescriber({ isDryRun: dryRun, hasIds: false })(outcome).join('\n')}\n`);
@@ -81,6 +83,7 @@ async function repairEverything(control: ControlClient, { json, dryRun }: Repair
     void process.stdout.write(`${describe(outcome).join('\n')}\n`);
   const { repairs, violated, isPartial } = await repairAll(control, {
     isDryRun: dryRun,
+    onProgress,
     onResult: json ? undefined : print,
   });
   const lines = repairs.length > 0 ? [] : [violated.length === 0 ? 'nothing-to-repair' : noTransactionNamed];

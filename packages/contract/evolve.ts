@@ -37,6 +37,8 @@ const phaseSchema = z.object({
   state: z.enum(['waiting', 'running', 'done', 'failed']),
   /** Progress in English, for example `12 of 40 tables`; may be empty. */
   detail: z.string(),
+  /** True if `detail` names something that holds the phase up. */
+  isHeldUp: z.boolean().optional(),
   durationMs: z.number(),
 });
 export type EvolvePhaseView = z.infer<typeof phaseSchema>;

@@ -8,7 +8,6 @@ import { waitFor } from '#client/wait-for.js';
 import {
   evolveFaultActions,
   evolveRequestSchema,
-  waitingPrefix,
   type DeleteOldReply,
   type EvolveReply,
   type EvolveRequest,
@@ -330,7 +329,7 @@ function progressPrinter(stream: NodeJS.WriteStream): (run: EvolveRun) => void {
     for (const step of steps.filter(({ phases }) => phases[0]?.state !== 'waiting')) {
       once(`${step.to}`, describeStep(step));
       for (const phase of step.phases) {
-        if (phase.detail.startsWith(waitingPrefix))
+        if (phase.isHeldUp === true)
           once(phase.detail, [`  ! ${phase.name} is ${phase.detail}`]);
         if (phase.state === 'running') return showStatus(`${phase.name}  ${phase.detail}`);
         if (phase.state === 'waiting') return;

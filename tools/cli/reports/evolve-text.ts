@@ -1,6 +1,5 @@
 import { seconds } from '#bootstrap/progress.mjs';
 import {
-  waitingPrefix,
   type DeleteOldReply,
   type EvolveOutage,
   type EvolvePhaseView,
@@ -26,9 +25,9 @@ export function describeStep({ from, to, name, method, moves }: EvolveStepView):
   ];
 }
 
-export function describePhase({ name, state, detail, durationMs }: EvolvePhaseView): string {
+export function describePhase({ name, state, detail, isHeldUp, durationMs }: EvolvePhaseView): string {
   const duration = durationMs < 1_000 ? `${durationMs} ms` : seconds(durationMs);
-  return `  ${state === 'done' ? '✓' : '✗'} ${name.padEnd(9)} ${duration.padStart(8)}  ${detail.startsWith(waitingPrefix) ? '' : detail}`.trimEnd();
+  return `  ${state === 'done' ? '✓' : '✗'} ${name.padEnd(9)} ${duration.padStart(8)}  ${isHeldUp === true ? '' : detail}`.trimEnd();
 }
 
 export function describeStepEnd({ method, moves, rowsMoved, pauseMs }: EvolveStepView): string {

@@ -178,7 +178,7 @@ export class LiveCopy {
         throw new Failure(
           `The step has waited for ${what}, without any progress for ${Math.round(stalledMs / 1_000)} s.`,
         );
-      if (stalledMs > reportAfterMs) report?.(`${waitingPrefix}${what}`);
+      if (stalledMs > reportAfterMs) report?.(`${waitingPrefix}${what}`, true);
       await delay(pollMs ?? Math.min(catchUpPollMs + polls / 10, progressPollMs), undefined, { signal });
     }
   }

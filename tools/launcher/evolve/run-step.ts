@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
-import { waitingPrefix, type EvolveStepView } from '#contract/evolve.js';
+import type { EvolveStepView } from '#contract/evolve.js';
 import { isBlocked } from '#database/evolve/open-transactions.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { evolvePhases, type EvolveFailpoint, type EvolvePhase } from '#protocols/evolve/phases.js';
@@ -75,12 +75,13 @@ async function execute(effect: StepEffect, parts: StepParts): Promise<void> {
   if (shown === undefined || work === undefined) throw new Error(`this step has no phase ${phase}`);
   const obeysCancel = evolvePhases.indexOf(phase) < evolvePhases.indexOf('switch');
   const beganAtMs = performance.now();
+  const report: Report = (detail, isHeldUp) => void Object.assign(shown, { detail, isHeldUp });
   shown.state = 'running';
   try {
     const interrupt = obeysCancel ? AbortSignal.any([watch.silence, signal]) : watch.silence;
-    await databases.during(interrupt, () => work.call(method, (detail) => (shown.detail = detail)));
+    await databases.during(interrupt, () => work.call(method, report));
     shown.state = 'done';
-    if (shown.detail.startsWith(waitingPrefix)) shown.detail = '';
+    if (shown.isHeldUp === true) report('');
   } finally {
     shown.durationMs += Math.round(performance.now() - beganAtMs);
   }

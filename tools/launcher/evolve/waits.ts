@@ -6,8 +6,8 @@ import { Failure } from '#client/failure.js';
  */
 export class Late extends Failure {}
 
-/** Shows the user a line of progress for the current phase. */
-export type Report = (text: string) => void;
+/** Shows the user a line of progress for the current phase. With `isHeldUp`, the line names an obstacle. */
+export type Report = (text: string, isHeldUp?: boolean) => void;
 
 /** Rejects when `signal` aborts. This does not cancel `work`; undoing the step does. */
 export function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {

@@ -31,3 +31,12 @@ it('the shop serves every operation of openapi.json, and each response fits its 
   expect(api.mismatches).toEqual([]);
   expect([...api.withoutSuccess]).toEqual([]);
 });
+
+it('`status` and `store` list a process that is kept down', async () => {
+  const run = (...args) => tristate([...args, '--state', shop().stateFolder]);
+  await run('process', 'kill', 'store-3', '--for', '60s');
+  const [status, store] = await Promise.all([run('status'), run('store')]);
+  await run('process', 'heal', 'store-3');
+  expect([status.exitCode, status.stdout]).toEqual([1, expect.stringMatching(/^Stage 10 .*down: store-3/)]);
+  expect(store.stdout).toMatch(/^store-3 +silent/m);
+});

@@ -1,11 +1,14 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from './database-client.js';
 import type { ControlClient } from './control-client.js';
+import type { ProcessPulse } from '#contract/control/process-openapi.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 
 export interface InspectedProcess {
   readonly name: string;
-  readonly kind: 'service' | 'postgres';
-  readonly state: 'ready' | 'unready' | 'dead';
+  readonly kind: 'service' | 'postgres' | 'redis' | 'store';
+  /** `down`: the process is planned, but neither sends heartbeats nor responds. */
+  readonly state: 'ready' | 'unready' | 'dead' | 'down';
   /** Of a database server, and `active` for one of several database failovers. */
   readonly role?: string;
   /** Set only for a service, not for a database server. */
@@ -31,19 +34,19 @@ const databaseStates: Record<DatabaseRole, InspectedProcess['state']> = {
   unreachable: 'dead',
 };
 
-/**
- * The processes of a shop, as the control plane and the database failover know them. Empty at the stages whose processes
- * send no heartbeats.
- */
+/** A request for the pulses makes the services probe the store. The next request after this time has the result. */
+const probeMs = 1_200;
+
+/** The planned processes of a shop, as the control plane, the database failover and the services see them. */
 export async function inspectRemoteShop({
   members,
   database,
   processes,
 }: ControlClient): Promise<InspectedProcess[]> {
-  const [view, clusters] = await Promise.all([members.find(), database.findAll()]);
-  const hasCoordinators = view?.members.some(({ service }) => service === 'coordinator') === true;
-  const isLeaderless =
-    hasCoordinators && (await processes.list()).every(({ pulse }) => pulse?.term === undefined);
+  await processes.list();
+  await delay(probeMs);
+  const [view, clusters, planned] = await Promise.all([members.find(), database.findAll(), processes.list()]);
+  const isLeaderless = planned.every(({ pulse }) => pulse?.term === undefined);
   const services = (view?.members ?? []).map(
     ({ name, service, state, version, canaryPercent }): InspectedProcess => ({
       name,
@@ -63,5 +66,42 @@ export async function inspectRemoteShop({
       state: refusesConnections === true ? 'unready' : databaseStates[role],
       role,
     }));
-  return [...services, ...servers].sort((one, other) => one.name.localeCompare(other.name));
+  const others = listUnknown(planned, services).map(
+    ({ name, pulse }): InspectedProcess => ({
+      name,
+      kind: 'service',
+      state: pulse === undefined ? 'down' : 'ready',
+      ...(pulse?.version !== undefined && { version: pulse.version }),
+      ...(pulse?.canaryPercent !== undefined && { canaryPercent: pulse.canaryPercent }),
+    }),
+  );
+  const observed = listObserved(planned).filter(({ kind }) => kind !== 'postgres' || clusters.length === 0);
+  return [...services, ...others, ...servers, ...observed].sort((one, other) =>
+    one.name.localeCompare(other.name),
+  );
+}
+
+/**
+ * Returns the planned processes that are no members. The control plane forgets a dead member after a minute, and
+ * earlier stages have no members. With an autoscaler, the only planned instance `order` calls itself `order-1`.
+ */
+export function listUnknown(
+  planned: readonly ProcessPulse[],
+  members: readonly { readonly name: string }[],
+): ProcessPulse[] {
+  const names = new Set(members.map(({ name }) => name));
+  return planned.filter(({ name, pulse }) => !names.has(pulse?.name ?? name) && !names.has(`${name}-1`));
+}
+
+/** Returns the servers that the services call. A server is ready if it responds to any service. */
+function listObserved(planned: readonly ProcessPulse[]): InspectedProcess[] {
+  const seen = planned.flatMap(({ pulse }) => Object.entries(pulse?.servers ?? {}));
+  return [...new Set(seen.map(([name]) => name))].map((name) => {
+    const states = seen.flatMap(([server, state]) => (server === name ? state : []));
+    return {
+      name,
+      kind: name === 'redis' ? 'redis' : name.includes('postgres') ? 'postgres' : 'store',
+      state: states.includes('responding') ? 'ready' : states.includes('down') ? 'down' : 'unready',
+    };
+  });
 }

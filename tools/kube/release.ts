@@ -16,7 +16,9 @@ const volume = z.object({
 const objectSchema = z.object({
   kind: z.string(),
   metadata,
+  status: z.object({ readyReplicas: z.int().optional() }).optional(),
   spec: z.object({
+    replicas: z.int().optional(),
     template: z.object({ spec: z.object({ volumes: z.array(volume).default([]) }) }).optional(),
   }),
 });
@@ -36,7 +38,7 @@ export class Release {
 
   private constructor(
     private readonly kubectl: Kubectl,
-    private readonly services: readonly KubernetesObject[],
+    private readonly objects: readonly KubernetesObject[],
     private readonly frontDoor: KubernetesObject,
     readonly adminToken: string,
   ) {
@@ -65,13 +67,24 @@ export class Release {
     if (frontDoor === undefined) throw await unknownRelease(address);
     // The namespace of the context can change while this command runs.
     const own = new Kubectl(frontDoor.metadata.namespace, context);
-    return new Release(own, services, frontDoor, await readAdminToken(own, items));
+    return new Release(own, items, frontDoor, await readAdminToken(own, items));
   }
 
   /** NAMESPACE/RELEASE */
   get address(): string {
     const { namespace, labels } = this.frontDoor.metadata;
     return `${namespace}/${labels[instance]}`;
+  }
+
+  /** The StatefulSets and Deployments that had fewer ready pods than they should when the release was found. */
+  get shortWorkloads(): { name: string; ready: number; wanted: number }[] {
+    return this.objects
+      .map(({ metadata: { name }, spec, status }) => ({
+        name,
+        ready: status?.readyReplicas ?? 0,
+        wanted: spec.replicas ?? 0,
+      }))
+      .filter(({ ready, wanted }) => ready < wanted);
   }
 
   /** Opens a tunnel to the front door. @returns the address on this machine */
@@ -81,7 +94,8 @@ export class Release {
 
   /** @throws Failure if the release has no console */
   openConsole(): Promise<string> {
-    const console = this.services.find((service) => service.metadata.labels[component] === 'console');
+    const console = this.objects.find(
+ ({ kind, metadata: { labels } }) => kind === 'Service' && labels[component] === 'console');
     if (console !== undefined) return this.open(console);
     throw new Failure('The release has no console. Set console.enabled to true.');
   }

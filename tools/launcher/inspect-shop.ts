@@ -8,8 +8,8 @@ import { treeMemoryBytes } from './memory.js';
 import { serverRole } from './postgres/server-role.js';
 import { findProcess, isAlive, listProcesses, type ProcessEntry } from './process-table.js';
 import { answersOk, postgresAnswers, redisAnswers } from './readiness.js';
-import type { RunRecord, RunningProcess } from './run-record.js';
-import { coordinatorRole, failoverRole, readRelease, storeRole } from './service-role.js';
+import type { RecordedTarget, RunRecord, RunningProcess } from './run-record.js';
+import { failoverRole, readCoordinator, readRelease, storeRole } from './service-role.js';
 import type { StateFolder } from './state-folder.js';
 
 interface ProcessStatus {
@@ -23,6 +23,8 @@ interface ProcessStatus {
   readonly memoryBytes: number;
   /** Of a coordinator with its term, a database failover, a member of the store, or a PostgreSQL server. */
   readonly role?: string;
+  /** Set only for the active coordinator. */
+  readonly term?: number;
   /** The version that the process reports. Set only for a service instance that responds. */
   readonly version?: string | undefined;
   /**
@@ -90,7 +92,12 @@ export async function inspectShop(state: StateFolder, record: RunRecord): Promis
   };
 }
 
-type NamedProcess = Pick<ProcessStatus, 'name' | 'kind' | 'role'>;
+/** Returns the processes that the launcher has planned, and that do not run. `inspectShop` does not list them. */
+export function listMissing({ acts, processes }: RunRecord): RecordedTarget[] {
+  return (acts?.targets ?? []).filter(({ name }) => processes.every((running) => running.name !== name));
+}
+
+type NamedProcess = Pick<ProcessStatus, 'name' | 'kind' | 'term'>;
 
 function isCoordinator({ name, kind }: NamedProcess): boolean {
   return kind === 'service' && /^coordinator(-\d+)?$/.test(name);
@@ -99,7 +106,7 @@ function isCoordinator({ name, kind }: NamedProcess): boolean {
 /** Whether the shop has coordinators, and none of them holds the lease. */
 export function lacksActiveCoordinator(processes: readonly NamedProcess[]): boolean {
   const coordinators = processes.filter(isCoordinator);
-  return coordinators.length > 0 && !coordinators.some(({ role = '' }) => role.startsWith('active'));
+  return coordinators.length > 0 && coordinators.every(({ term }) => term === undefined);
 }
 
 function withoutReadyCoordinator(process: ProcessStatus): ProcessStatus {
@@ -123,6 +130,7 @@ async function inspectProcess(
   if (!isAlive(running)) return { name, kind, pid, port, state: 'dead', memoryBytes: 0 };
   const health = (await isReady(running)) ? 'ready' : 'unready';
   const role = health === 'ready' ? await roleOf(state, running) : undefined;
+  const lease = health === 'ready' && isCoordinator(running) && (await readCoordinator(port));
   const release = health === 'ready' && kind === 'service' && (await readRelease(port));
   const memoryBytes = treeMemoryBytes(pid, all);
   return {
@@ -133,12 +141,12 @@ async function inspectProcess(
     state: health,
     memoryBytes,
     ...(role !== undefined && { role }),
+    ...lease,
     ...release,
   };
 }
 
 function roleOf(state: StateFolder, { name, kind, port }: RunningProcess): Promise<string | undefined> {
-  if (kind === 'service' && name.startsWith('coordinator')) return coordinatorRole(port);
   if (name.startsWith('database-failover')) return failoverRole(port);
   if (kind === 'store') return storeRole(port);
   // A single PostgreSQL server has no role.

@@ -4,9 +4,16 @@ const answerMs = 2_000;
 
 /** Role of a coordinator: `active, term 3` or `standby`; undefined without a response. */
 export async function coordinatorRole(port: number): Promise<string | undefined> {
+  return (await readCoordinator(port)).role;
+}
+
+/** Returns the role of a coordinator, and its term if it is active. Both are absent without a response. */
+export async function readCoordinator(port: number): Promise<{ role?: string; term?: number }> {
   const page = await read(port, '/metrics');
   const role = roleIn(page, 'coordinator_active');
-  return role === 'active' ? `active, term ${gauge(page, 'coordinator_term') ?? 0}` : role;
+  if (role !== 'active') return role === undefined ? {} : { role };
+  const term = gauge(page, 'coordinator_term') ?? 0;
+  return { role: `active, term ${term}`, term };
 }
 
 /** Role of a database failover: `active` or `standby`; undefined without a response. */

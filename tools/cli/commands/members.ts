@@ -1,10 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Option, type Command } from 'commander';
+import { canaryName } from '#contract/canaries.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 import { detectorNames, type DetectorName } from '#protocols/failure-detector/detector.js';
 
 import { findShop } from '../find-shop.js';
 import { Failure } from '#client/failure.js';
+import { listUnknown } from '#client/inspect-remote-shop.js';
 import type { MembersClient } from '#client/members-client.js';
 import { membersTable } from '../reports/members-table.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
@@ -37,17 +39,23 @@ export function addMembers(program: Command): void {
 
 async function members(options: MembersOptions): Promise<void> {
   const { json, watch, detector } = options;
-  const client = (await findShop(options)).control.members;
+  const { members: client, processes } = (await findShop(options)).control;
   const first = detector === undefined ? await client.list() : await client.switchDetector(detector);
+  // The control plane is no member, and a canary is planned only while it is a member.
+  const planned = (json ? [] : await processes.list()).filter(
+    ({ name, service }) => service !== 'control-plane' && !name.startsWith(canaryName(service)),
+  );
+  const describe = (view: ListedMembers): string =>
+    membersTable(view, listUnknown(planned, view.members));
   if (watch !== true) {
     if (json) printJson(first);
-    else process.stdout.write(membersTable(first));
+    else process.stdout.write(describe(first));
     return;
   }
   for (;;) {
     const view = await look(client);
     if (json) process.stdout.write(`${JSON.stringify(view)}\n`);
-    else show(typeof view === 'string' ? `${view}\n` : membersTable(view));
+    else show(typeof view === 'string' ? `${view}\n` : describe(view));
     await delay(watchEveryMs);
   }
 }

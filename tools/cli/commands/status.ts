@@ -6,7 +6,7 @@ import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#
 import { formatOffset } from '#input/clock-offset.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { restartCommand } from '#launcher/evolve/opened-data.js';
-import { inspectShop, lacksActiveCoordinator, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
+import { inspectShop, lacksActiveCoordinator, listMissing, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
 import { isAlive } from '#launcher/process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
@@ -14,11 +14,17 @@ import { findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { alignColumns } from '../text-table.js';
 
+type FoundProcess = ShopStatus['processes'][number];
+type MissingProcess = Omit<FoundProcess, 'pid' | 'state'> & { readonly pid: null; readonly state: 'down' };
+type PlannedShop = Omit<ShopStatus, 'processes'> & {
+  readonly processes: readonly (FoundProcess | MissingProcess)[];
+};
+
 export function addStatus(program: Command): void {
   addShopOptions(
     program
       .command('status')
-      .description('show all processes with their health, memory and version; exit code 0 if all are ready'),
+      .description('show all planned processes with their health, memory and version; exit code 0 if all run and are ready'),
   ).action(status);
 }
 
@@ -36,16 +42,15 @@ async function showLaunched({ state: path, json }: ShopOptions): Promise<boolean
     recorded?.trouble !== undefined && ![recorded.launcher, ...recorded.processes].some(isAlive);
   const record = hasStopped ? undefined : recorded;
   const found = state && record ? await inspectShop(state, record) : nothingRuns;
-  if (json) printJson(found);
-  else process.stdout.write(record ? table(found, record) : 'Nothing is running.\n');
+  const missing = (record ? listMissing(record) : []).map(
+    ({ name, kind, port }): MissingProcess => ({ name, kind, pid: null, port, state: 'down', memoryBytes: 0 }),
+  );
+  const shop = { ...found, processes: [...found.processes, ...missing] };
+  if (json) printJson(shop);
+  else process.stdout.write(record ? table(shop, record) : 'Nothing is running.\n');
   if (state && record && !isAlive(record.launcher))
     process.stderr.write(`\n! ${adviseWithoutLauncher(state)}\n`);
-  return record?.phase === 'ready' && found.processes.every(isReady) && !isLeaderless(found, record);
-}
-
-/** A process that is down is missing from the status, so the planned ones count too. */
-function isLeaderless({ processes }: ShopStatus, { acts }: RunRecord): boolean {
-  return lacksActiveCoordinator([...processes, ...(acts?.targets ?? [])]);
+  return record?.phase === 'ready' && shop.processes.every(isReady);
 }
 
 function adviseWithoutLauncher(state: StateFolder): string {
@@ -59,6 +64,7 @@ function adviseWithoutLauncher(state: StateFolder): string {
 async function showRemote(options: ShopOptions): Promise<boolean> {
   const { url, control } = await findShop(options);
   const processes = await inspectRemoteShop(control);
+  const shortWorkloads = options.release?.shortWorkloads ?? [];
   if (options.json) {
     const unknown = { pid: null, port: null, memoryBytes: null };
     const listed = processes.map((inspected) => ({ ...inspected, ...unknown }));
@@ -68,31 +74,41 @@ async function showRemote(options: ShopOptions): Promise<boolean> {
     const place = options.release === undefined ? `at ${url}` : `${options.release.address} in Kubernetes`;
     process.stdout.write(`${describeRemote(place, processes)}\n`);
   }
-  return processes.every(isReady);
+  for (const { name, ready, wanted } of shortWorkloads)
+    process.stderr.write(`! ${name} has ${ready} of ${wanted} pods ready.\n`);
+  return processes.every(isReady) && shortWorkloads.length === 0;
 }
 
 function isReady({ state }: { readonly state: string }): boolean {
   return state === 'ready';
 }
 
-function describeRemote(place: string, processes: readonly InspectedProcess[]): string {
-  if (processes.length === 0)
-    return `The shop ${place} responds. At its stage, processes send no heartbeats, so their health is unknown.`;
-  const rows = processes.map((one) => [one.name, one.kind, one.state, describeVersion(one), one.role ?? '']);
-  return `Shop ${place}\n\n${alignColumns([['name', 'kind', 'state', 'version', ''], ...rows]).join('\n')}`;
+/** Returns a clause for each state other than `ready`, such as `down: order-2, redis`. */
+function listUnready(processes: readonly { readonly name: string; readonly state: string }[]): string[] {
+  const unready = processes.filter((one) => !isReady(one));
+  return [...new Set(unready.map(({ state }) => state))].map(
+    (state) => `${state}: ${unready.flatMap((one) => (one.state === state ? one.name : [])).join(', ')}`,
+  );
 }
 
-function table(shop: ShopStatus, record: RunRecord): string {
-  const { processes, totalMemoryBytes, machines } = shop;
+function describeRemote(place: string, processes: readonly InspectedProcess[]): string {
+  if (processes.length === 0)
+    return `The shop ${place} responds, but lists no processes, so their health is unknown.`;
+  const rows = processes.map((one) => [one.name, one.kind, one.state, describeVersion(one), one.role ?? '']);
+  const health = listUnready(processes).join('; ') || 'ready';
+  return `Shop ${place}, ${health}\n\n${alignColumns([['name', 'kind', 'state', 'version', ''], ...rows]).join('\n')}`;
+}
+
+function table({ processes, totalMemoryBytes, machines }: PlannedShop, record: RunRecord): string {
   const { stage, url, phase, launcher } = record;
   const rows = processes.map(
     ({ name, kind, pid, port, grpcPort, state, memoryBytes, role, clockOffsetMs = 0, ...release }) => [
       name,
       kind,
-      String(pid),
+      String(pid ?? ''),
       port === null ? '' : String(port),
       state,
-      megabytes(memoryBytes),
+      pid === null ? '' : megabytes(memoryBytes),
       describeVersion(release),
       [
         grpcPort === undefined ? [] : `gRPC port ${grpcPort}`,
@@ -108,7 +124,11 @@ function table(shop: ShopStatus, record: RunRecord): string {
     ...rows,
     ['', '', '', '', 'sum', megabytes(totalMemoryBytes)],
   ];
-  const ofShop = phase === 'ready' && isLeaderless(shop, record) ? 'no coordinator is active' : phase;
+  const troubles = [
+    ...(lacksActiveCoordinator(processes) ? ['no coordinator is active'] : []),
+    ...listUnready(processes),
+  ];
+  const ofShop = phase === 'ready' && troubles.length > 0 ? troubles.join('; ') : phase;
   const health = isAlive(launcher) ? ofShop : 'without its launcher';
   return `Stage ${stage} at ${url}, ${health}\n\n${alignColumns(lines).join('\n')}\n${machines ? machineTable(machines) : ''}`;
 }

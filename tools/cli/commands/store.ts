@@ -4,6 +4,7 @@ import { splitList, toHalfWidth } from '#input/half-width.js';
 
 import { Failure } from '#client/failure.js';
 import { listStoreMembers } from '#client/store-members.js';
+import { listMissing } from '#launcher/inspect-shop.js';
 import { requireRun } from '#launcher/require-run.js';
 import { jsonOption, printJson, stateOption, type CommonOptions } from '../options.js';
 import { storeTable } from '../reports/store-table.js';
@@ -66,9 +67,11 @@ function show(text: string, watch: true | undefined): void {
 }
 
 function launchedMembers({ state }: CommonOptions): { name: string; address: string }[] {
-  const { processes, stage } = requireRun(state).run;
-  const members = processes.filter(({ kind }) => kind === 'store');
+  const { run } = requireRun(state);
+  const members = [...run.processes, ...listMissing(run)]
+    .filter(({ kind }) => kind === 'store')
+    .sort((one, other) => one.name.localeCompare(other.name));
   if (members.length === 0)
-    throw new Failure(`Stage ${stage} runs no store. \`npx tristate up --stage 10\` starts one.`);
+    throw new Failure(`Stage ${run.stage} runs no store. \`npx tristate up --stage 10\` starts one.`);
   return members.map(({ name, port }) => ({ name, address: `127.0.0.1:${port}` }));
 }

@@ -4,6 +4,7 @@ import { totalmem } from 'node:os';
 
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#launcher/folder-problem.js';
+import { inspectShop, listMissing } from '#launcher/inspect-shop.js';
 import { portsNeeded } from '#launcher/plan.js';
 import { findFreePorts, probePort } from '#launcher/ports.js';
 import { countServers, findShortage, readSegmentBudget } from '#launcher/postgres/segment-budget.js';
@@ -45,7 +46,13 @@ export async function checkMachine(path: string, port: number, values: Values): 
 
 async function checkPort(port: number, path: string, state: StateFolder | undefined): Promise<Check> {
   const run = state && findLiveRun(state);
-  if (run) return passed('port', `this shop runs at ${run.url}`);
+  if (run) {
+    const unready = (await inspectShop(state, run)).processes.filter((one) => one.state !== 'ready');
+    const names = [...listMissing(run), ...unready].map(({ name }) => name).join(', ');
+    const runs = `this shop runs at ${run.url}`;
+    if (names === '') return passed('port', runs);
+    return warned('port', `${runs}, but without ${names}.`, `npx tristate status${stateArgument(path)}`);
+  }
   const found = await probePort(port);
   if (found === 'free') return passed('port', `${port} is free`);
   let other = 8081;

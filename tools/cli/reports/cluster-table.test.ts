@@ -54,6 +54,12 @@ const cluster: Cluster = {
 };
 
 describe('the table of the database servers', () => {
+  test('says at the top if the holder of the lease does not respond', () => {
+    expect(clusterTable({ ...cluster, primary: 'postgres-1' })).toMatch(
+      /^postgres-1 is the primary of epoch 2, but does not respond;/,
+    );
+  });
+
   test('shows roles, lags, the synchronous mode and the promotions', () => {
     expect(clusterTable(cluster).split('\n')).toEqual([
       'postgres-2 is the primary of epoch 2; its lease expires in 2750 ms.',

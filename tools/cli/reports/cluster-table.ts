@@ -41,10 +41,12 @@ function headline(cluster: Cluster): string[] {
     synchronous === 'none'
       ? 'writes do not wait for a replica'
       : `writes wait for a replica (${synchronous}; available: ${synchronousReplicas})`;
+  const unreachable = cluster.members.filter(({ role }) => role === 'unreachable').map(({ name }) => name);
+  const but = unreachable.includes(primary ?? '') ? ', but does not respond' : '';
   return [
     primary === null
       ? `No server accepts writes (epoch ${epoch}, ${phase}).`
-      : `${primary} is the primary of epoch ${epoch}; its lease expires in ${leaseLeftMs} ms.`,
+      : `${primary} is the primary of epoch ${epoch}${but}; its lease expires in ${leaseLeftMs} ms.`,
     `Failover ${mode === 'hot' ? 'is automatic (hot)' : 'is manual (cold)'}; ${writes}.`,
   ];
 }

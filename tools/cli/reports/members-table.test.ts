@@ -69,3 +69,9 @@ test.each([
   [59_600, '60 s'],
   [600_000, '10 min'],
 ])('%d ms are %s', (ms, text) => expect(describeDuration(ms)).toBe(text));
+
+test('a planned process that the view lacks is named', () => {
+  expect(membersTable({ ...view, members: [member] }, [{ name: 'order-1' }])).toContain(
+    '! order-1 should run, but sends no heartbeats',
+  );
+});

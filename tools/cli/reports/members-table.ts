@@ -26,8 +26,8 @@ const columns: readonly [title: string, of: (member: ListedMember) => string][] 
   ['loop lag', ({ eventLoopLagMs }) => `${eventLoopLagMs.toFixed(1)} ms`],
 ];
 
-/** The view as a table, by name. */
-export function membersTable({ version, detector, settled, members }: ListedMembers): string {
+/** The view as a table, by name. @param missing the planned processes that the view lacks */
+export function membersTable({ version, detector, settled, members }: ListedMembers, missing: readonly { readonly name: string }[] = []): string {
   const ordered = [...members].sort((one, other) => one.name.localeCompare(other.name));
   const rows = [columns.map(([title]) => title), ...ordered.map((one) => columns.map(([, of]) => of(one)))];
   const lines = alignColumns(rows);
@@ -35,7 +35,8 @@ export function membersTable({ version, detector, settled, members }: ListedMemb
   const young = settled
     ? []
     : ['! The control plane has just started. Its view changes after all members are known'];
-  return `${[head, ...young, '', ...lines].join('\n')}\n`;
+  const absent = missing.map(({ name }) => `! ${name} should run, but sends no heartbeats`);
+  return `${[head, ...young, ...absent, '', ...lines].join('\n')}\n`;
 }
 
 function suspectedBy(periodic: boolean, phi: boolean): string {

@@ -22,8 +22,10 @@ export function storeTable(members: readonly ListedStoreMember[]): string {
   });
   const hasLeader = members.some(({ state }) => state?.role === 'leader');
   const needed = Math.floor(members.length / 2) + 1;
+  const responding = members.filter(({ state }) => state !== undefined).length;
+  const warning = `\n! Only ${responding} of ${members.length} members respond. The store needs ${needed} to accept writes.\n`;
   const verdict = hasLeader
-    ? ''
+    ? responding < members.length ? warning : ''
     : `\nNo member leads, so the store accepts no writes. ${needed} of ${members.length} members must reach each other.\n`;
   return `${renderTable(header, rows)}\n${verdict}`;
 }

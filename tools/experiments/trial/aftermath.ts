@@ -3,7 +3,7 @@ import type { Cluster } from '#client/database-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { orderPageSchema, orderSchema, type Order } from '#contract/order/schemas.js';
 import { watchCompleteness } from '#hosts/observe/completeness.js';
-import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
+import { inspectShop, listMissing, type ShopStatus } from '#launcher/inspect-shop.js';
 import { treeDataBytes } from '#launcher/memory.js';
 import { listProcesses } from '#launcher/process-table.js';
 import { findLiveRun } from '#launcher/run-record.js';
@@ -43,6 +43,8 @@ export async function awaitRecovery({ host, state }: ExperimentShop): Promise<bo
     return watch(cluster);
   };
   const hasRecovered = async (): Promise<boolean> => {
+    const run = state && findLiveRun(state);
+    if (run !== undefined && listMissing(run).length > 0) return false;
     if (state !== undefined && (await inspect(state)).some((process) => process.state !== 'ready'))
       return false;
     if (host.can.has('replicas')) {

@@ -4,6 +4,7 @@
  * Never remove or soften a bug because `watch` misses it.
  */
 import { randomUUID } from 'node:crypto';
+import { Cache } from '#cache/cache.js';
 import { Problem } from '#contract/errors/problem.js';
 import { debitAccountAction, reserveStockAction } from '#contract/order/actions.js';
 import { PostgresAccounts } from '#services/account/adapters/accounts.js';
@@ -349,6 +350,14 @@ export const releases: readonly Release[] = [
     service: 'search',
     protocol: 'saga',
     change: () => wrap(ProductIndex.prototype, 'search', (find, query) => find({ ...query, page: 1 })),
+  },
+  // Orders no longer invalidate the cache, so a product shows its former stock until its entry expires.
+  {
+    name: 'cache-never-invalidated',
+    service: 'inventory',
+    protocol: 'saga',
+    needsCache: true,
+    change: () => wrap(Cache.prototype, 'invalidate', () => Promise.resolve()),
   },
   // The code is right, but its machine is so busy that the first passwords are not hashed in time.
   {

@@ -16,6 +16,8 @@ export interface Release {
   /** The protocol of the orders while this release runs. */
   readonly protocol: CommitProtocolName;
   readonly isHarmless?: true;
+  /** Adds Redis to the shop. */
+  readonly needsCache?: true;
   /** Changes the code. It runs in the new version's process, before the service starts. */
   change(): void;
 }

@@ -38,6 +38,7 @@ export class SmallShop {
     readonly protocol: string,
     /** Without the search service, inventory lists the products. */
     readonly hasSearch: boolean,
+    readonly hasCache = false,
   ) {}
 
   async start(): Promise<void> {
@@ -52,7 +53,7 @@ export class SmallShop {
       `--port=${port}`,
       '--values=charts/tristate/ci/minimal-values.yaml',
       `--set=orders.protocol=${this.protocol},services.order.program=${this.programs.writeStableOrder()}`,
-      `--set=services.search.replicas=${Number(this.hasSearch)}`,
+      `--set=services.search.replicas=${Number(this.hasSearch)},redis.enabled=${this.hasCache}`,
     ];
     await this.require(this.upArguments);
   }

@@ -31,14 +31,16 @@ export async function* tryReleases(
   try {
     for (const release of releases.toSorted((one, other) => one.protocol.localeCompare(other.protocol))) {
       const hasSearch = release.service === 'search';
+      const hasCache = release.needsCache === true;
       if (
         shop?.protocol !== release.protocol ||
         shop.hasSearch !== hasSearch ||
+        shop.hasCache !== hasCache ||
         !(await isAtRest(shop)) ||
         !(await shop.reset())
       ) {
         await shop?.remove();
-        shop = new SmallShop(programs, release.protocol, hasSearch);
+        shop = new SmallShop(programs, release.protocol, hasSearch, hasCache);
         await shop.start();
       }
       const watch = await watchAndRollBack(shop, release, experiment);

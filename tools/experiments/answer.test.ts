@@ -135,3 +135,31 @@ describe('without an answer in the file, the report begins with', () => {
     );
   });
 });
+
+describe("the verdict on a user's command", () => {
+  const watch = 'question: q\nanswer: All is well.\nexpect: [{ invariants: hold }]';
+  const newVersions = ['order 2 (canary, 10 %)'];
+  const failing = (code, observed) => ({ code, text: code, verdict: 'fails', observed });
+  const violations = [{ name: 'money adds up', expected: '1', actual: '2', orders: 3 }];
+  const invariants = { ok: false, count: 1, broken: ['money adds up'], violations };
+  const differences = [{ text: 'a balance is wrong' }, { route: 'GET /a', text: 'order-canary-1 answered GET /a wrongly' }];
+
+  test.each([
+    [
+      { newVersions, differences, checks: [failing('books', '2 differences')] },
+      { invariants },
+      'Failed with the new order 2 (canary, 10 %): order-canary-1 answered GET /a wrongly; 1 more check failed.',
+    ],
+    [
+      { newVersions, checks: [failing('routes', 'a new version hangs on GET /a')] },
+      {},
+      'Failed with the new order 2 (canary, 10 %): a new version hangs on GET /a.',
+    ],
+    [{ newVersions: [] }, { invariants }, 'Failed: the invariant “money adds up” is broken, which affects 3 orders.'],
+    [{ newVersions: [] }, {}, 'All is well. No new version was seen, so this verdict says nothing about a release.'],
+    [{ newVersions, shapeChanges: ['a new field'] }, {}, 'All is well. The answers have changed in 1 field.'],
+    [{ newVersions }, {}, 'All is well.'],
+  ])('case %#', (command, more, answer) => {
+    expect(newReportForTest(watch, { default: trials({}, { command, ...more }) }).answer).toBe(answer);
+  });
+});

@@ -2,7 +2,7 @@ import type { ExperimentReport } from '#contract/console/experiment.js';
 import { formatMedian } from '#pictures/figure-text.js';
 import { chineseOutcomeWords } from './chinese-outcome.js';
 import type { AnswerPart, Experiment } from './file/experiment.js';
-import { describeOutcome, outcomeWords, type JudgedReport } from './outcome-text.js';
+import { describeOutcome, describeReservations, outcomeWords, type JudgedReport } from './outcome-text.js';
 
 /**
  * Appended to a report's answer if the answer quotes a figure that other programs on the machine may have distorted.
@@ -20,7 +20,12 @@ export function withAnswer({ answer }: Experiment, report: JudgedReport): Experi
   );
   const { question, ...rest } = report;
   const chinese = zh ?? en ?? describeOutcome(report, chineseOutcomeWords);
-  return { question, answer: en ?? describeOutcome(report, outcomeWords), zh: { answer: chinese }, ...rest };
+  return {
+    question,
+    answer: (en ?? describeOutcome(report, outcomeWords)) + describeReservations(report, outcomeWords),
+    zh: { answer: chinese + describeReservations(report, chineseOutcomeWords) },
+    ...rest,
+  };
 }
 
 /**

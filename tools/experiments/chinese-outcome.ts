@@ -13,6 +13,13 @@ export const chineseOutcomeWords: OutcomeWords = {
     `不成立：${inVariant(variant)}预期${inChinese(text)}，实测为 ${inChinese(observed)}`,
   broken: (name, orders, variant) =>
     `不成立：${inVariant(variant)}不变量“${invariantInChinese(name)}”被破坏${orders === 0 ? '' : `，影响 ${orders} 笔订单`}`,
+  failedCommand: (cause, newVersions) =>
+    `不成立${newVersions.length === 0 ? '' : `（新版本 ${newVersions.join('，')}）`}：${inChinese(cause)}`,
+  brokenByCommand: (name, orders) =>
+    `不变量“${invariantInChinese(name)}”被破坏${orders === 0 ? '' : `，影响 ${orders} 笔订单`}`,
+  lostByCommand: (orders) => `有 ${orders} 笔已确认的订单丢失`,
+  noNewVersion: '没有观察到新版本，因此这个结论不能说明某次发布的好坏。',
+  changedShapes: (count) => `响应中有 ${count} 个字段发生了变化。`,
   moreFailed: (count) => `；另有 ${count} 项检查不成立`,
   undecided: (check, variant) =>
     check === undefined

@@ -17,7 +17,7 @@ import { keyOf, labelOf, type Figure } from './figures/figure.js';
 /** Beside a user's command, an outage of this length gets a warning, unless an expectation limits it. */
 const longOutageMs = 5_000;
 
-interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed'> {
+interface Finding extends Pick<ExpectationReport, 'verdict' | 'observed' | 'reason'> {
   /** The explanation that is appended to `observed` if the verdict is undecided although all trials are reliable. */
   readonly whyUndecided?: string;
 }
@@ -155,9 +155,12 @@ function check(
     expectation.kind === 'invariants'
       ? checkInvariants(expectation.hold, trials)
       : checkFigure(expectation, trials, others);
+  if (verdict === 'fails' && expectation.kind === 'invariants')
+    return { verdict, observed, reason: expectation.hold ? 'broken' : 'unbroken' };
   if (verdict !== 'undecided') return { verdict, observed };
-  const reason = isDoubtful([...trials, ...others]) ? ', in a doubtful trial' : (whyUndecided ?? '');
-  return { verdict, observed: observed + reason };
+  return isDoubtful([...trials, ...others])
+    ? { verdict, observed: `${observed}, in a doubtful trial`, reason: 'doubtful' }
+    : { verdict, observed: observed + (whyUndecided ?? '') };
 }
 
 function findFailedRounds(

@@ -28,10 +28,16 @@ export const outcomeWords = {
   figure: ({ key }: FigureReport): string => key,
   value: (value: string, variant: string): string => value + inVariant(variant),
   list: (items: readonly string[]): string => new Intl.ListFormat('en').format(items),
-  failed: ({ text, observed }: ExpectationReport, variant: Variant): string =>
-    `Failed${inVariant(variant)}: expected that ${text}, but ${observed.startsWith('all hold') ? '' : 'found '}${observed}`,
+  failed: ({ text, observed, reason }: ExpectationReport, variant: Variant): string =>
+    `Failed${inVariant(variant)}: expected that ${text}, but ${reason === 'unbroken' ? '' : 'found '}${observed}`,
   broken: (name: string, orders: number, variant: Variant): string =>
     `Failed${inVariant(variant)}: the invariant “${name}” is broken${affecting(orders)}`,
+  failedCommand: (cause: string, newVersions: readonly string[]): string =>
+    `Failed${newVersions.length === 0 ? '' : ` with the new ${newVersions.join(', ')}`}: ${cause}`,
+  brokenByCommand: (name: string, orders: number): string => `the invariant “${name}” is broken${affecting(orders)}`,
+  lostByCommand: (orders: number): string => `the shop lost ${countOf(orders, 'confirmed order')}`,
+  noNewVersion: ' No new version was seen, so this verdict says nothing about a release.',
+  changedShapes: (count: number): string => ` The answers have changed in ${countOf(count, 'field')}.`,
   moreFailed: (count: number): string => `; ${countOf(count, 'more check')} failed`,
   undecided: (check: ExpectationReport | undefined, variant: Variant): string =>
     `Undecided${check === undefined ? '' : ` whether ${check.text}`}${inVariant(variant)}`,
@@ -59,7 +65,7 @@ export function describeOutcome(report: JudgedReport, words: OutcomeWords): stri
   const [failed, ...more] = report.expectations.filter(({ verdict }) => verdict === 'fails');
   const parts =
     failed !== undefined
-      ? [describeFailure(report, failed, words), more.length === 0 ? '' : words.moreFailed(more.length)]
+      ? [describeCause(report, words) ?? describeFailure(report, failed, words), more.length === 0 ? '' : words.moreFailed(more.length)]
       : [
           (report.verdict === 'holds' ? describeFigures : describeUndecided)(report, words),
           describeDamage(report, words),
@@ -70,12 +76,38 @@ export function describeOutcome(report: JudgedReport, words: OutcomeWords): stri
 const nameIn = ({ variants }: JudgedReport, variant: Variant): Variant =>
   variants.length > 1 ? variant : undefined;
 
+/** Says what went wrong under a user's command, and in which version. Undefined if only a limit was exceeded. */
+function describeCause({ variants, expectations }: JudgedReport, words: OutcomeWords): string | undefined {
+  const { command, invariants, figures } = variants[0]?.trials[0] ?? {};
+  if (command === undefined) return undefined;
+  const failed = expectations.filter(({ verdict }) => verdict === 'fails');
+  const checks = command.checks?.filter(({ code }) => failed.some((one) => one.code === code)) ?? [];
+  const differences = checks.length === 0 ? [] : (command.differences ?? []);
+  const lost = figures?.['lost-orders'] ?? 0;
+  const [violation] = invariants?.violations ?? [];
+  // A wrong answer names its route and its instance, whereas damage is only the consequence.
+  const cause =
+    (differences.find(({ route }) => route !== undefined) ?? differences[0])?.text ??
+    checks.find(({ code }) => code === 'routes')?.observed ??
+    (lost > 0 ? words.lostByCommand(lost) : violation && words.brokenByCommand(violation.name, violation.orders ?? 0)) ??
+    checks[0]?.observed;
+  return cause && words.failedCommand(cause, command.newVersions ?? []);
+}
+
+/** Returns the sentences that limit the pass of a user's command. */
+export function describeReservations({ variants, verdict }: JudgedReport, words: OutcomeWords): string {
+  const { newVersions, shapeChanges = [] } = variants[0]?.trials[0]?.command ?? {};
+  if (verdict !== 'holds') return '';
+  if (newVersions?.length === 0) return words.noNewVersion;
+  return shapeChanges.length === 0 ? '' : words.changedShapes(shapeChanges.length);
+}
+
 function describeFailure(report: JudgedReport, check: ExpectationReport, words: OutcomeWords): string {
   const { trials = [] } = report.variants.find(({ name }) => name === check.variant) ?? {};
   const { invariants } = trials.find((trial) => trial.invariants?.ok === false) ?? {};
   const [violation] = invariants?.violations ?? [];
   const variant = nameIn(report, check.variant);
-  return violation !== undefined && check.observed.startsWith('broken: ')
+  return violation !== undefined && check.reason === 'broken'
     ? words.broken(violation.name, violation.orders ?? 0, variant)
     : words.failed(check, variant);
 }
@@ -100,7 +132,7 @@ function describeDoubt(report: JudgedReport, words: OutcomeWords): string {
     return words.undecided(undefined, nameIn(report, specific.name)) + words.because(specific.doubt);
   const { doubt } = doubts.find(({ name }) => name === check?.variant) ?? doubts[0] ?? {};
   const reason =
-    check === undefined || check.observed.endsWith('in a doubtful trial') ? doubt : check.observed;
+    check === undefined || check.reason === 'doubtful' ? doubt : check.observed;
   return (
     words.undecided(check, nameIn(report, check?.variant)) +
     (reason === undefined ? '' : words.because(reason))

@@ -70,6 +70,7 @@ export function listTrialWarnings(
     ...doubts.map(words.doubt),
     ...broken,
     ...differences.map(({ text, route }) => `${route ? 'Wrong answer' : "Customers' books"}: ${text}.`),
+    ...(command?.shapeChanges ?? []).map((text) => `Changed answer: ${text}.`),
   ];
 }
 

@@ -132,6 +132,10 @@ export interface CommandReport extends CommandEnd {
   /** The routes and checks on which the verdict says nothing. */
   readonly leftOut?: readonly LeftOut[];
   readonly versions?: readonly VersionReport[];
+  /** The versions that were on probation, such as `account 1.2.0 (canary, 10 %)`. Absent if there was no verdict. */
+  readonly newVersions?: readonly string[];
+  /** A sentence for each field in which the answers of a new version differ from the old. They fail no check. */
+  readonly shapeChanges?: readonly string[];
 }
 
 export interface CommandCheck extends Pick<ExpectationReport, 'text' | 'verdict' | 'observed'> {
@@ -146,8 +150,10 @@ export interface LeftOut {
    * - `other-service`: the new version could answer the route, but nginx sends it to another service.
    * - `no-answer`: the run ended before the check got a right answer.
    * - `price-changing`: orders were charged at more than one price.
+   * - `redis-trouble`: the cache may serve old values while Redis does not respond.
+   * - `unread-before`: the shop did not answer the reading before the command.
    */
-  readonly reason: 'no-step' | 'other-service' | 'no-answer' | 'price-changing';
+  readonly reason: 'no-step' | 'other-service' | 'no-answer' | 'price-changing' | 'redis-trouble' | 'unread-before';
 }
 
 export interface Difference {
@@ -312,6 +318,10 @@ export interface ExpectationReport {
   readonly observed: string;
   /** The rounds that break it, counted from 1, also if they are doubtful. Absent if no single round does. */
   readonly failedRounds?: readonly number[];
+  /** Set only for the checks of a user's command. */
+  readonly code?: CommandCheck['code'];
+  /** For a failed expectation of the invariants, their unexpected state. `doubtful`: a doubt prevents the verdict. */
+  readonly reason?: 'broken' | 'unbroken' | 'doubtful';
 }
 
 /** The progress of `tristate run --events`, one JSON object on each line. */

@@ -30,7 +30,7 @@ async function watch(script, options) {
 
 it('marks the command, passes the input to it, and keeps its output out of the JSON', async () => {
   const token = path.join(shop().stateFolder, 'admin-token');
-  const { exitCode, stderr, trial } = await watch('cat; sleep 1', [
+  const { exitCode, stderr, report, trial } = await watch('cat; sleep 1', [
     '--url',
     shop().url,
     '--admin-token-file',
@@ -46,6 +46,7 @@ it('marks the command, passes the input to it, and keeps its output out of the J
   expect(Math.abs(trial.figures.requests - trial.course.durationMs / 50)).toBeLessThanOrEqual(1);
   expect(trial.command.checks.map(({ verdict }) => verdict)).toEqual(['holds', 'holds', 'holds', 'holds']);
   expect(trial.command.versions).toMatchObject([{ service: 'monolith', failures: 0, damagedOrders: 0 }]);
+  expect(report.answer).toMatch(/ No new version was seen/);
   expect(exitCode).toBe(0);
 });
 

@@ -31,12 +31,17 @@ const leftOutReasons: Readonly<Record<LeftOut['reason'], string>> = {
   'other-service': 'another service answers them in this shop',
   'price-changing': 'they were changing',
   'no-answer': 'the run ended before a right answer',
+  'redis-trouble': 'Redis did not respond',
+  'unread-before': 'a reading before the command failed',
 };
+const maxListedSubjects = 5;
 
 function describeLeftOut(leftOut: readonly LeftOut[]): string[] {
   return Object.entries(leftOutReasons).flatMap(([reason, because]) => {
     const subjects = leftOut.filter((one) => one.reason === reason).map(({ subject }) => subject);
-    return subjects.length === 0 ? [] : `Not checked, because ${because}: ${subjects.join(', ')}.`;
+    const more = subjects.length - maxListedSubjects;
+    const list = subjects.slice(0, maxListedSubjects).join(', ') + (more > 0 ? `, and ${more} more (see --json)` : '');
+    return subjects.length === 0 ? [] : `Not checked, because ${because}: ${list}.`;
   });
 }
 

@@ -48,7 +48,7 @@ export async function observeCommand(
   { plan, customers, adjustments, targets }: SetUp,
   { command, figures, report }: SetUpOptions & { readonly command: UserCommand },
 ): Promise<CommandRun> {
-  const audit = await CommandAudit.begin(shop.host);
+  const audit = await CommandAudit.begin(shop.host, protocol);
   // In Kubernetes, always send the load from a Job inside the cluster. The tunnel that `--kube` opens from this machine
   // depends on one nginx pod, which the command may replace. The tunnel's failures would then count against the shop.
   const send = shop.loadInCluster?.(pods) ?? runLoad;

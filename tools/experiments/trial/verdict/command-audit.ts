@@ -1,6 +1,7 @@
 import type { Verdict } from '#client/control-client.js';
 import type { CustomerSession } from '#client/customer-session.js';
 import { listProducts, type Product } from '#client/products.js';
+import { waitFor } from '#client/wait-for.js';
 import type { CommandCheck, CommandReport, Difference, LeftOut } from '#contract/console/experiment.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import type { LabHost } from '#hosts/lab-host.js';
@@ -10,9 +11,12 @@ import type { LoadResult } from '#load/load-result.js';
 import { readViolations } from '../damage.js';
 import type { SetUpOptions } from '../set-up.js';
 import { auditLoad } from './books.js';
-import { isCandidate, type Attempt } from './evidence.js';
+import { isCandidate, nameOf, type Attempt } from './evidence.js';
+import { FreshReads } from './fresh-reads.js';
 import { judgeProbation, type Ruling } from './probation.js';
 import { routeChecks } from './route-steps.js';
+import { observeVersions, sampleShapes } from './sample-shapes.js';
+import type { Shapes } from './shapes.js';
 import { Shelf } from './shelf.js';
 import { TestShoppers } from './test-shoppers.js';
 import { VersionWork } from './version-work.js';
@@ -28,10 +32,13 @@ const strainedLatencyMs = 1_500;
 const maxListedDifferences = 20;
 /** The first 200 products include the sold-out product of the standard catalogue. */
 const cataloguePages = 2;
+const firstReading = { timeoutMs: 10_000, intervalMs: 500 } as const;
+/** After trouble with Redis, the cache may rightly serve old values for this time. */
+const maxOutdatedMs = 20_000;
 
 const unreadBooks: LeftOut = { subject: "the books of the load's customers", reason: 'no-answer' };
 
-type Findings = Pick<CommandReport, 'checks' | 'differences' | 'leftOut' | 'versions'> & {
+type Findings = Pick<CommandReport, 'checks' | 'differences' | 'leftOut' | 'versions' | 'newVersions' | 'shapeChanges'> & {
   readonly damagedOrderIds: Set<string>;
 };
 
@@ -54,16 +61,23 @@ export class CommandAudit {
     readonly before: Verdict | undefined,
     private readonly catalogue: readonly Product[],
     private readonly versions: VersionWork,
+    private readonly shapes: Shapes,
+    private readonly hasFirstReading: boolean,
   ) {}
 
-  static async begin({ control, shop }: LabHost): Promise<CommandAudit> {
+  static async begin(host: LabHost, protocol?: string): Promise<CommandAudit> {
+    const { control, shop } = host;
+    const catalogue = await listProducts(shop, cataloguePages);
+    // The sample comes first, so that its orders count neither as work nor as damage of the command.
+    const shapes = await sampleShapes(host, catalogue, protocol);
     const versions = new VersionWork();
-    const [before, catalogue] = await Promise.all([
+    const [before, isRead = false] = await Promise.all([
       readViolations(control, settleBeforeMs),
-      listProducts(shop, cataloguePages),
-      versions.read(control),
+      waitFor(() => versions.read(control), firstReading),
     ]);
-    return new CommandAudit(before, catalogue, versions);
+    // If the former versions are unknown, any version may be new. So all versions are put on probation.
+    if (!isRead) versions.add([], -Infinity);
+    return new CommandAudit(before, catalogue, versions, shapes, isRead);
   }
 
   /** Reads the counters until `ended` resolves, because an instance that the command replaces takes them along. */
@@ -82,6 +96,7 @@ export class CommandAudit {
     const shoppers = new TestShoppers(protocol, customers[0]?.customer);
     host.defer(() => void shoppers.stop().catch(() => undefined));
     const shelf = new Shelf(this.catalogue);
+    const freshReads = new FreshReads(() => clock.nowMs - this.versions.redisTroubleAtMs < maxOutdatedMs);
     const attempts: Attempt[] = [];
     const rule = async (): Promise<Ruling> => {
       const isListed = await this.versions.read(host.control, clock);
@@ -120,12 +135,12 @@ export class CommandAudit {
         shoppers.start(hasCandidate ? shopperPairs.withCandidate : shopperPairs.usual, {
           shop: host.shop,
           shelf,
+          freshReads,
           catalogue,
           hasAddedService: running.some(({ service }) => !isBuiltIn(service)),
           nowMs: () => clock.nowMs,
           isStrained: () => isStrained(load),
-          record: (attempt, servedBy) =>
-            attempts.push({ ...attempt, version: this.versions.versionAt(servedBy) }),
+          ...observeVersions(this.versions, this.shapes, attempts),
         });
       }
       if (clock.nowMs - toldAtMs < progressIntervalMs) continue;
@@ -135,7 +150,7 @@ export class CommandAudit {
     await shoppers.stop();
     this.checks = ruling.checks;
     this.differences = shoppers.differences;
-    this.leftOut = [...ruling.leftOut, ...listUnchecked(shoppers, shelf)];
+    this.leftOut = [...ruling.leftOut, ...listUnchecked(shoppers, shelf, freshReads)];
   }
 
   /**
@@ -152,18 +167,27 @@ export class CommandAudit {
   ): Promise<Findings> {
     const { control } = host;
     const hasRefusals = load.requests.some(({ code }) => code === 'out-of-stock');
-    const catalogue = hasRefusals ? await listProducts(host.shop, cataloguePages).catch(() => []) : [];
+    const catalogue = hasRefusals ? await listProducts(host.shop, cataloguePages).catch(() => undefined) : [];
     // The books of the load rest on the list of orders. A wrong list would make right orders look damaged.
     const isListWrong = this.differences.some(({ route }) => route === 'GET /api/orders');
-    const ofLoad = isListWrong ? undefined : await auditLoad(load, customers, [this.catalogue, catalogue]);
+    const ofLoad = isListWrong || catalogue === undefined ? undefined : await auditLoad(load, customers, [this.catalogue, catalogue]);
     const differences = [...this.differences, ...(ofLoad ?? [])];
     const books = judgeBooks(differences, ofLoad !== undefined);
     const damagedOrderIds = new Set([...violatorIds, ...differences.flatMap(({ orderId }) => orderId ?? [])]);
     await this.versions.read(control);
+    const { known, running } = this.versions;
+    // An instance that has never responded has no known version, and a canary may have been removed by the command.
+    const newVersions = known.filter((one) => running.includes(one) ? isCandidate(one) : one.isNew && one.work !== undefined);
+    const unread = [
+      ...(this.hasFirstReading ? [] : ['which versions are new (so all count as new)']),
+      ...(this.shapes.hasOldAnswers || newVersions.length === 0 ? [] : ['the shape of the answers']),
+    ].map((subject): LeftOut => ({ subject, reason: 'unread-before' }));
     return {
       damagedOrderIds,
       checks: [{ code: 'books', text: "the customers' books agree with the shop", ...books }, ...this.checks],
-      leftOut: [...this.leftOut, ...(ofLoad ? [] : [unreadBooks])],
+      leftOut: [...this.leftOut, ...unread, ...(ofLoad ? [] : [unreadBooks])],
+      newVersions: newVersions.map(nameOf),
+      shapeChanges: this.shapes.listChanges(),
       differences: differences.slice(0, maxListedDifferences),
       versions: await this.versions.report(control, [...damagedOrderIds]),
     };
@@ -181,12 +205,13 @@ function hasSoldSince({ plan, requests }: ContinuousLoad['measured'], sinceMs: n
 const isStrained = (load: ContinuousLoad): boolean =>
   load.recentRequests(strainedLatencyMs).some(({ dueMs, doneMs }) => doneMs - dueMs > strainedLatencyMs);
 
-function listUnchecked({ documentedRoutes }: TestShoppers, { changingSkus }: Shelf): LeftOut[] {
+function listUnchecked({ documentedRoutes }: TestShoppers, { changingSkus }: Shelf, { hasSkippedCache }: FreshReads): LeftOut[] {
   const routes = [...documentedRoutes].filter((route) => routeChecks.every((check) => check.route !== route));
   const prices = changingSkus === 'all' ? ['all prices'] : changingSkus.map((sku) => `the price of ${sku}`);
   return [
     ...routes.map((subject): LeftOut => ({ subject, reason: 'no-step' })),
     ...prices.map((subject): LeftOut => ({ subject, reason: 'price-changing' })),
+    ...(hasSkippedCache ? [{ subject: 'the age of cached products', reason: 'redis-trouble' } as const] : []),
   ];
 }
 

@@ -1,10 +1,12 @@
 import { expect, test } from '@jest/globals';
+import { classify, reportedAs } from '#contract/errors/outcome.js';
 import { judgeProbation } from './probation.js';
 import { VersionWork } from './version-work.js';
 
 const plan = { kinds: [{ name: 'order' }, { name: 'browse' }] };
-const error = { outcome: 'failure', status: 500, code: 'internal' };
-const overloaded = { ...error, status: 503, code: 'overloaded' };
+const ending = (status, code) => ({ outcome: reportedAs[classify({ status, code }).outcome], status, code });
+const error = ending(500, 'internal');
+const overloaded = ending(503, 'overloaded');
 const timeout = { outcome: 'timeout', status: undefined, loss: 'timeout' };
 
 const logIn = { route: 'POST /api/tokens', name: 'the right password', isCostly: true };
@@ -29,9 +31,11 @@ function simulate({
   readMs = 5,
   orderMs = 0,
   purchaseRate = 50,
+  firstReading = [instance('account-1', 0)],
+  isListed = true,
 }) {
   const work = new VersionWork();
-  work.add([instance('account-1', 0)], -Infinity);
+  work.add(firstReading, -Infinity);
   const [requests, attempts, checks] = [[], [], [logIn, ownAccount]];
   for (let second = -3; ; second++) {
     const nowMs = second * 1_000;
@@ -60,7 +64,7 @@ function simulate({
       checks,
       attempts: [...attempts, ...work.incidents],
       differences: [],
-      versions: work.running,
+      versions: isListed ? work.running : undefined,
       knownVersions: work.known,
       purchases: purchaseRate * second,
     });
@@ -89,7 +93,7 @@ test.each([
   [
     'changing prices',
     'holds, holds at 5',
-    { failureAt: every(1, { ...error, status: 409, code: 'price-changed' }) },
+    { failureAt: every(1, ending(409, 'price-changed')) },
   ],
   ['a healthy canary', 'holds, holds at 20', { canaryAt: (at) => canary(5 * at) }],
   ['a canary with a small share', 'holds, holds at 80', { canaryAt: (at) => canary(at / 4) }],
@@ -193,6 +197,20 @@ test('a shop whose instances were all replaced is a new version, even with the s
   expect(run({ answerAt }, ['routes'])).toBe('holds at 8');
   expect(run({ answerAt, stableStartMs: 7 }, ['routes'])).toBe('fails at 2');
   expect(run({ stableStartMs: 7 })).toBe('holds, holds at 10');
+});
+
+test('a failed reading of the versions makes no pass easier', () => {
+  const answerAt = (at) => at === 2 && { trouble: 'server-fault', status: 500 };
+  expect(run({ answerAt, firstReading: [] }, ['routes'])).toBe('fails at 2');
+  expect(run({ isListed: false }, ['routes'])).toBe('undecided at 180');
+});
+
+test('a new version that falls silent stays on probation', () => {
+  const work = new VersionWork();
+  work.add([instance('account-1', 0)], 0);
+  work.add([instance('account-1', 0, { version: '2', startedAtMs: 1 })], 1);
+  work.add([{ name: 'account-1', service: 'account' }], 2);
+  expect(work.running).toMatchObject([{ version: '2', isNew: true }]);
 });
 
 test('names the routes without a step, and the checks without an answer', () => {

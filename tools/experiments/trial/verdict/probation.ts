@@ -185,13 +185,14 @@ function servingVersions(versions: readonly Version[]): Version[] {
 }
 
 function judgeRoutes(
-  { checks, differences }: Evidence,
+  { checks, differences, versions }: Evidence,
   [gap]: readonly Gap[],
   hang: Attempt | undefined,
 ): Finding {
   const wrong = differences.find(({ route }) => route !== undefined);
   if (wrong !== undefined) return fails(`a wrong answer on ${wrong.route}`);
   if (hang !== undefined) return fails(`a new version hangs on ${hang.route}`);
+  if (versions === undefined) return undecided('the shop does not list its processes');
   if (gap === undefined)
     return holds(`${checks.length} checks of ${new Set(checks.map(({ route }) => route)).size} routes`);
   const who = gap.version === undefined ? 'the shop' : nameOf(gap.version);

@@ -124,15 +124,15 @@ const routeSteps: Readonly<Record<Route, Readonly<Record<string, Step>>>> = {
     'the own account': refuses('validation-failed', (tour) => newTransfer(tour, tour.rich)),
     'an invalid amount': refuses('validation-failed', (tour) => newTransfer(tour, tour.poor, pick([0, -1]))),
     'a used key': refuses('idempotency-key-reused', ({ rich }) => {
-      const { key, body } = pick(rich.transfers);
-      return { key, body: { ...body, amountMinor: body.amountMinor + 1 } };
+      const { key, body, createdBy } = pick(rich.transfers);
+      return { key, createdBy, body: { ...body, amountMinor: body.amountMinor + 1 } };
     }),
     'no valid token': needsToken((tour) => newTransfer(tour, tour.poor)),
   },
   'GET /api/transfers/{id}': {
     'an own transfer': async ({ visit, route, rich }) => {
-      const { made } = pick(rich.transfers);
-      const reply = await rich.ask(route, { id: made.id }, 200);
+      const { made, createdBy } = pick(rich.transfers);
+      const reply = await rich.ask(route, { id: made.id, createdBy }, 200);
       compareTransfer(visit, reply, visit.parse(reply, transferSchema), made);
     },
     "a stranger's transfer": hidesFromStrangers(ownTransfer),
@@ -171,9 +171,10 @@ const routeSteps: Readonly<Record<Route, Readonly<Record<string, Step>>>> = {
     },
     'an invalid quantity': refuses('validation-failed', (tour) => newOrder(tour, pick([0, -1]))),
     'a used key': refuses('idempotency-key-reused', ({ rich }) => {
-      const { key, body } = pick(rich.orders);
+      const { key, body, createdBy } = pick(rich.orders);
       return {
         key,
+        createdBy,
         body: { ...body, items: body.items.map(({ sku, quantity }) => ({ sku, quantity: quantity + 1 })) },
       };
     }),
@@ -187,8 +188,8 @@ const routeSteps: Readonly<Record<Route, Readonly<Record<string, Step>>>> = {
   },
   'GET /api/orders/{id}': {
     'an own order': async ({ visit, route, rich }) => {
-      const { made } = pick(rich.orders);
-      const reply = await rich.ask(route, { id: made.id }, 200);
+      const { made, createdBy } = pick(rich.orders);
+      const reply = await rich.ask(route, { id: made.id, createdBy }, 200);
       compareCopy(visit, reply, visit.parse(reply, orderSchema), made);
     },
     "a stranger's order": hidesFromStrangers(ownOrder),
@@ -286,10 +287,10 @@ async function listOrders({ visit, route }: Tour, shopper: Shopper, query: PageQ
   const reply = await shopper.ask(route, { query }, 200);
   const { items, ...page } = visit.parse(reply, orderPageSchema);
   visit.expect(reply, page, { page: 1, pageSize: defaultPageSize, ...query });
-  const placed = new Map(shopper.orders.map(({ made }) => [made.id, made]));
+  const placed = new Map(shopper.orders.map((receipt) => [receipt.made.id, receipt]));
   for (const copy of items) {
-    const made = placed.get(copy.id);
-    if (made !== undefined) compareCopy(visit, reply, copy, made);
+    const { made, createdBy } = placed.get(copy.id) ?? {};
+    if (made !== undefined) compareCopy(visit, { ...reply, createdBy }, copy, made);
     // An attempt that an overloaded shop has turned down can leave a rejected order.
     else if (copy.status === 'CONFIRMED') visit.reject(reply, `the customer never placed order ${copy.id}`);
   }

@@ -24,6 +24,8 @@ export interface Receipt<Asked, Made> {
   readonly key: string;
   readonly body: Asked;
   readonly made: Made;
+  /** The instance that acknowledged it. */
+  readonly createdBy: string;
 }
 
 export const absentSku = 'absent-0';
@@ -109,18 +111,21 @@ export class Shopper {
 
   /** Places an order, and checks its content, its outcome, the balance, the prices and the stock. */
   async buy(body: NewOrder): Promise<Order> {
-    const { shelf, nowMs } = this.visit.around;
+    const { shelf, freshReads, nowMs } = this.visit.around;
     const known = body.items.filter(({ sku }) => sku !== absentSku);
+    await freshReads.checkCache(this.visit);
+    if (known[0] !== undefined) await freshReads.fillCache(this.visit, known[0].sku);
     const lines = await Promise.all(
       known.map(async (item) => ({ ...item, offer: await this.lookUp(item.sku) })),
     );
     const [key, sentAtMs] = [randomUUID(), nowMs()];
     const { reply, made: order } = await this.sendOrder({ key, body });
+    const confirmedAtMs = nowMs();
     const text = this.orders.some(({ made }) => made.id === order.id)
       ? `two purchases got the same order ${order.id}`
       : compareOrder(body, order);
-    if (text !== undefined) throw new Contradiction({ text, orderId: order.id });
-    this.orders.push({ key, body, made: order });
+    if (text !== undefined) throw new Contradiction({ text: `on POST /api/orders, ${text}`, orderId: order.id });
+    this.orders.push({ key, body, made: order, createdBy: reply.servedBy });
     const totalMinor = order.totalMinor ?? 0;
     if (order.code !== 'price-changed' || !lines.some(({ offer }) => shelf.hasNewPrice(offer)))
       this.checkOutcome(reply, order, {
@@ -133,7 +138,11 @@ export class Shopper {
     shelf.charge(order, sentAtMs);
     for (const [index, { sku, quantity, offer }] of lines.entries()) {
       const isAsShown = order.items.some((item) => item.sku === sku && item.priceMinor === offer.priceMinor);
-      if (index === 0 || !isAsShown) this.compareStock(offer, quantity, await this.lookUp(sku));
+      if (index > 0 && isAsShown) continue;
+      const after = await this.lookUp(sku);
+      this.compareStock(offer, quantity, after);
+      if (index === 0 && after.available < offer.available)
+        await freshReads.checkSession(this.visit, this, { sku, stockBefore: offer.available, confirmedAtMs, hasSession: reply.hasSession === true });
     }
     const wrongPrice = shelf.findWrongPrice();
     if (wrongPrice !== undefined) throw new Contradiction(wrongPrice);
@@ -146,7 +155,7 @@ export class Shopper {
     const [key, body] = [randomUUID(), { toAccountId, amountMinor, protocol }];
     const { reply, made } = await this.sendTransfer({ key, body });
     this.visit.expect(reply, made, { fromAccountId: this.account.id, toAccountId, amountMinor });
-    this.transfers.push({ key, body, made });
+    this.transfers.push({ key, body, made, createdBy: reply.servedBy });
     this.checkOutcome(reply, made, {
       'insufficient-funds': amountMinor > this.balanceMinor,
       'unknown-receiver': receiver === undefined,
@@ -155,12 +164,12 @@ export class Shopper {
     await receiver?.book(made, amountMinor);
   }
 
-  sendOrder({ key, body }: Question): Promise<{ reply: Reply; made: Order }> {
-    return this.begin('POST /api/orders', { key, body }, 'order', orderSchema);
+  sendOrder({ key, body, createdBy }: Question): Promise<{ reply: Reply; made: Order }> {
+    return this.begin('POST /api/orders', { key, body, createdBy }, 'order', orderSchema);
   }
 
-  sendTransfer({ key, body }: Question): Promise<{ reply: Reply; made: Transfer }> {
-    return this.begin('POST /api/transfers', { key, body }, 'transfer', transferSchema);
+  sendTransfer({ key, body, createdBy }: Question): Promise<{ reply: Reply; made: Transfer }> {
+    return this.begin('POST /api/transfers', { key, body, createdBy }, 'transfer', transferSchema);
   }
 
   /** @param member the name under which the problem of a rejection contains the order or the transfer */
@@ -220,6 +229,7 @@ export class Shopper {
 
 function contradictionOf(deal: Deal, what: string): Contradiction {
   const isOrder = 'items' in deal;
-  const text = `the ${deal.status} ${isOrder ? 'order' : 'transfer'} ${deal.id} ${what}`;
+  const noun = isOrder ? 'order' : 'transfer';
+  const text = `on POST /api/${noun}s, the ${deal.status} ${noun} ${deal.id} ${what}`;
   return new Contradiction({ text, ...(isOrder && { orderId: deal.id }) });
 }

@@ -33,6 +33,8 @@ export class VersionWork {
   private readonly instances = new Map<string, Instance>();
   /** The versions that each instance has run, oldest first. */
   private readonly history: { name: string; sinceEpochMs: number; version: Version }[] = [];
+  /** When a process last reported that Redis did not respond. */
+  redisTroubleAtMs = -Infinity;
   private first: readonly ProcessPulse[] | undefined;
   private latest: { readonly processes: readonly ProcessPulse[]; readonly atMs: number } | undefined;
 
@@ -44,6 +46,8 @@ export class VersionWork {
   }
 
   add(processes: readonly ProcessPulse[], atMs: number): void {
+    if (processes.some(({ pulse }) => (pulse?.servers?.['redis'] ?? 'responding') !== 'responding'))
+      this.redisTroubleAtMs = atMs;
     for (const process of processes) this.addProcess(process, atMs);
     this.first ??= processes;
     this.latest = { processes, atMs };
@@ -100,15 +104,16 @@ export class VersionWork {
 
   /**
    * Returns the versions that run now. A canary that does not respond counts if it is new or has restarted, because it
-   * may be crashing. Otherwise it was probably removed, and the control plane has not forgotten it yet.
+   * may be crashing. Otherwise it was probably removed, and the control plane has not forgotten it yet. Any other new
+   * version counts once it has responded, so that it cannot pass by falling silent.
    */
   get running(): TrackedVersion[] {
     const versions = (this.latest?.processes ?? []).flatMap(({ name, pulse }) => {
       const version = this.instances.get(name)?.version;
       if (version === undefined) return [];
-      return pulse !== undefined || (version.isCanary && (version.isNew || version.hasRestarted))
-        ? version
-        : [];
+      const { isCanary, isNew, hasRestarted, work } = version;
+      const isAwaited = isCanary ? isNew || hasRestarted : isNew && work !== undefined;
+      return pulse !== undefined || isAwaited ? version : [];
     });
     return [...new Set(versions)];
   }

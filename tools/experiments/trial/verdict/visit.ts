@@ -12,6 +12,7 @@ import { problemSchema } from '#contract/errors/problem-schema.js';
 import { describeFailure } from '#load/request-outcome.js';
 import { strong } from './books.js';
 import { describeCheck, pathOf, type Attempt, type Check, type Route, type Trouble } from './evidence.js';
+import type { FreshReads } from './fresh-reads.js';
 import type { Shelf } from './shelf.js';
 
 /** The shop contradicts what a shopper knows. */
@@ -25,6 +26,7 @@ export class Contradiction extends Error {
 export interface Surroundings {
   readonly shop: FrontDoorClient;
   readonly shelf: Shelf;
+  readonly freshReads: FreshReads;
   /** The first products, sorted by sku, as the shop must list them. */
   readonly catalogue: readonly Product[];
   /** An added service may refuse orders by rules that the shoppers do not know. */
@@ -33,7 +35,9 @@ export interface Surroundings {
   readonly nowMs: () => number;
   /** True while the shop barely keeps up with the load. */
   readonly isStrained: () => boolean;
-  readonly record: (attempt: Attempt, servedBy: string) => void;
+  /** True if the instance of this name runs a version that is on probation. */
+  readonly isCandidate: (instance: string) => boolean;
+  readonly record: (attempt: Attempt, reply: Reply) => void;
 }
 
 export interface Question {
@@ -46,12 +50,20 @@ export interface Question {
   readonly token?: string | undefined;
   /** Reads at the shop's default level, and so perhaps from the cache or a replica. Other reads are strong. */
   readonly mayBeStale?: boolean | undefined;
+  /** Reads at this consistency level. */
+  readonly level?: string;
+  /** The instance that took the order or the transfer which this request repeats or reads. */
+  readonly createdBy?: string | undefined;
 }
 
-export interface Reply extends Ending {
+export interface Reply extends Ending, Pick<Question, 'createdBy'> {
   readonly route: Route;
   readonly body?: unknown;
   readonly servedBy: string;
+  /** Set only for a value from the cache, unless the shop has marked it as stale. */
+  readonly cacheAgeMs?: number;
+  /** True if the response has a session token. */
+  readonly hasSession?: boolean;
 }
 
 const attemptTimeoutMs = 10_000;
@@ -101,13 +113,11 @@ export class Visit {
     }
   }
 
-  record({ route, status, code, loss, servedBy }: Reply, trouble: Trouble | undefined, dueMs?: number): void {
+  record(reply: Reply, trouble: Trouble | undefined, dueMs?: number): void {
+    const { route, status, code, loss } = reply;
     const doneMs = this.around.nowMs();
     const check = this.check?.route === route ? this.check : undefined;
-    this.around.record(
-      { route, check, status, code, loss, trouble, dueMs: dueMs ?? doneMs, doneMs },
-      servedBy,
-    );
+    this.around.record({ route, check, status, code, loss, trouble, dueMs: dueMs ?? doneMs, doneMs }, reply);
   }
 
   /** Returns the body of a reply, or `part` of it. @throws Contradiction unless it has the form of the contract */
@@ -129,14 +139,18 @@ export class Visit {
   }
 
   /** Reports a wrong answer. It names no damaged order, because the stored data may well be right. */
-  reject({ route, servedBy }: Reply, reason: string): never {
+  reject({ route, servedBy, createdBy }: Reply, reason: string): never {
     const subject = this.check?.route === route ? describeCheck(this.check) : route;
-    throw new Contradiction({ route, text: `${servedBy} answered ${subject} wrongly: ${reason}` });
+    const { isCandidate } = this.around;
+    // The stable version answers wrongly if a new version has stored the deal wrongly.
+    const isInherited = createdBy !== undefined && isCandidate(createdBy) && !isCandidate(servedBy);
+    const who = isInherited ? `${createdBy} took the first request, and then ${servedBy}` : servedBy;
+    throw new Contradiction({ route, text: `${who} answered ${subject} wrongly: ${reason}` });
   }
 }
 
 async function send(client: FrontDoorClient, route: Route, question: Question): Promise<Reply> {
-  const { id = '', query = {}, body, key, token, mayBeStale } = question;
+  const { id = '', query = {}, body, key, token, mayBeStale, level, createdBy } = question;
   const parameters = new URLSearchParams(query as Record<string, string>).toString();
   const path = pathOf(route).replace(/\{\w+\}/, () => encodeURIComponent(id));
   try {
@@ -145,12 +159,14 @@ async function send(client: FrontDoorClient, route: Route, question: Question): 
       path: parameters === '' ? path : `${path}?${parameters}`,
       token,
       body: typeof body === 'function' ? body() : body,
-      headers: { ...(body === undefined && !mayBeStale && strong), ...(key && { 'idempotency-key': key }) },
+      headers: { ...(body === undefined && !mayBeStale && strong), ...(level && { 'x-consistency': level }), ...(key && { 'idempotency-key': key }) },
       timeoutMs: attemptTimeoutMs,
     });
     const { status, headers } = response;
     const code = problemSchema.safeParse(response.body).data?.code;
-    return { route, status, code, body: response.body, servedBy: headers.get('x-served-by') ?? '' };
+    const age = headers.has('x-degraded') ? null : headers.get('x-cache-age-ms');
+    const source = { servedBy: headers.get('x-served-by') ?? '', ...(age !== null && { cacheAgeMs: Number(age) }) };
+    return { route, status, code, body: response.body, createdBy, hasSession: headers.has('x-session'), ...source };
   } catch (error) {
     return { route, loss: lossOfError(error), servedBy: '' };
   }

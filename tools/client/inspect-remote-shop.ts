@@ -66,15 +66,13 @@ export async function inspectRemoteShop({
       state: refusesConnections === true ? 'unready' : databaseStates[role],
       role,
     }));
-  const others = listUnknown(planned, services).map(
-    ({ name, pulse }): InspectedProcess => ({
-      name,
-      kind: 'service',
-      state: pulse === undefined ? 'down' : 'ready',
-      ...(pulse?.version !== undefined && { version: pulse.version }),
-      ...(pulse?.canaryPercent !== undefined && { canaryPercent: pulse.canaryPercent }),
-    }),
-  );
+  const others = listUnknown(planned, services).map(({ name, pulse }): InspectedProcess => ({
+    name,
+    kind: 'service',
+    state: pulse === undefined ? 'down' : 'ready',
+    ...(pulse?.version !== undefined && { version: pulse.version }),
+    ...(pulse?.canaryPercent !== undefined && { canaryPercent: pulse.canaryPercent }),
+  }));
   const observed = listObserved(planned).filter(({ kind }) => kind !== 'postgres' || clusters.length === 0);
   return [...services, ...others, ...servers, ...observed].sort((one, other) =>
     one.name.localeCompare(other.name),

@@ -142,7 +142,10 @@ describe("the verdict on a user's command", () => {
   const failing = (code, observed) => ({ code, text: code, verdict: 'fails', observed });
   const violations = [{ name: 'money adds up', expected: '1', actual: '2', orders: 3 }];
   const invariants = { ok: false, count: 1, broken: ['money adds up'], violations };
-  const differences = [{ text: 'a balance is wrong' }, { route: 'GET /a', text: 'order-canary-1 answered GET /a wrongly' }];
+  const differences = [
+    { text: 'a balance is wrong' },
+    { route: 'GET /a', text: 'order-canary-1 answered GET /a wrongly' },
+  ];
 
   test.each([
     [
@@ -155,8 +158,16 @@ describe("the verdict on a user's command", () => {
       {},
       'Failed with the new order 2 (canary, 10 %): a new version hangs on GET /a.',
     ],
-    [{ newVersions: [] }, { invariants }, 'Failed: the invariant “money adds up” is broken, which affects 3 orders.'],
-    [{ newVersions: [] }, {}, 'All is well. No new version was seen, so this verdict says nothing about a release.'],
+    [
+      { newVersions: [] },
+      { invariants },
+      'Failed: the invariant “money adds up” is broken, which affects 3 orders.',
+    ],
+    [
+      { newVersions: [] },
+      {},
+      'All is well. No new version was seen, so this verdict says nothing about a release.',
+    ],
     [{ newVersions, shapeChanges: ['a new field'] }, {}, 'All is well. The answers have changed in 1 field.'],
     [{ newVersions }, {}, 'All is well.'],
   ])('case %#', (command, more, answer) => {

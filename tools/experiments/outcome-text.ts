@@ -34,7 +34,8 @@ export const outcomeWords = {
     `Failed${inVariant(variant)}: the invariant “${name}” is broken${affecting(orders)}`,
   failedCommand: (cause: string, newVersions: readonly string[]): string =>
     `Failed${newVersions.length === 0 ? '' : ` with the new ${newVersions.join(', ')}`}: ${cause}`,
-  brokenByCommand: (name: string, orders: number): string => `the invariant “${name}” is broken${affecting(orders)}`,
+  brokenByCommand: (name: string, orders: number): string =>
+    `the invariant “${name}” is broken${affecting(orders)}`,
   lostByCommand: (orders: number): string => `the shop lost ${countOf(orders, 'confirmed order')}`,
   noNewVersion: ' No new version was seen, so this verdict says nothing about a release.',
   changedShapes: (count: number): string => ` The answers have changed in ${countOf(count, 'field')}.`,
@@ -65,7 +66,10 @@ export function describeOutcome(report: JudgedReport, words: OutcomeWords): stri
   const [failed, ...more] = report.expectations.filter(({ verdict }) => verdict === 'fails');
   const parts =
     failed !== undefined
-      ? [describeCause(report, words) ?? describeFailure(report, failed, words), more.length === 0 ? '' : words.moreFailed(more.length)]
+      ? [
+          describeCause(report, words) ?? describeFailure(report, failed, words),
+          more.length === 0 ? '' : words.moreFailed(more.length),
+        ]
       : [
           (report.verdict === 'holds' ? describeFigures : describeUndecided)(report, words),
           describeDamage(report, words),
@@ -89,7 +93,9 @@ function describeCause({ variants, expectations }: JudgedReport, words: OutcomeW
   const cause =
     (differences.find(({ route }) => route !== undefined) ?? differences[0])?.text ??
     checks.find(({ code }) => code === 'routes')?.observed ??
-    (lost > 0 ? words.lostByCommand(lost) : violation && words.brokenByCommand(violation.name, violation.orders ?? 0)) ??
+    (lost > 0
+      ? words.lostByCommand(lost)
+      : violation && words.brokenByCommand(violation.name, violation.orders ?? 0)) ??
     checks[0]?.observed;
   return cause && words.failedCommand(cause, command.newVersions ?? []);
 }
@@ -131,8 +137,7 @@ function describeDoubt(report: JudgedReport, words: OutcomeWords): string {
   if (specific !== undefined)
     return words.undecided(undefined, nameIn(report, specific.name)) + words.because(specific.doubt);
   const { doubt } = doubts.find(({ name }) => name === check?.variant) ?? doubts[0] ?? {};
-  const reason =
-    check === undefined || check.reason === 'doubtful' ? doubt : check.observed;
+  const reason = check === undefined || check.reason === 'doubtful' ? doubt : check.observed;
   return (
     words.undecided(check, nameIn(report, check?.variant)) +
     (reason === undefined ? '' : words.because(reason))

@@ -95,7 +95,8 @@ export class Release {
   /** @throws Failure if the release has no console */
   openConsole(): Promise<string> {
     const console = this.objects.find(
- ({ kind, metadata: { labels } }) => kind === 'Service' && labels[component] === 'console');
+      ({ kind, metadata: { labels } }) => kind === 'Service' && labels[component] === 'console',
+    );
     if (console !== undefined) return this.open(console);
     throw new Failure('The release has no console. Set console.enabled to true.');
   }

@@ -153,7 +153,13 @@ export interface LeftOut {
    * - `redis-trouble`: the cache may serve old values while Redis does not respond.
    * - `unread-before`: the shop did not answer the reading before the command.
    */
-  readonly reason: 'no-step' | 'other-service' | 'no-answer' | 'price-changing' | 'redis-trouble' | 'unread-before';
+  readonly reason:
+    | 'no-step'
+    | 'other-service'
+    | 'no-answer'
+    | 'price-changing'
+    | 'redis-trouble'
+    | 'unread-before';
 }
 
 export interface Difference {

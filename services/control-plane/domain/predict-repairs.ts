@@ -53,14 +53,20 @@ export async function predictRepairs(
   }
   const byGid = new Map(sequence.map((examination) => [examination.gid, examination]));
   const firstOpen = alone.findIndex(({ gid }) => gid === sequence[settled]?.gid);
-  return alone.slice(0, firstOpen < 0 ? undefined : firstOpen).map((found) => ('decision' in found ? predict(byGid.get(found.gid) ?? found) : found));
+  return alone
+    .slice(0, firstOpen < 0 ? undefined : firstOpen)
+    .map((found) => ('decision' in found ? predict(byGid.get(found.gid) ?? found) : found));
 }
 
 /**
  * Decides each repair again, on the books that the present decisions of the earlier repairs would leave. Returns
  * undefined if time runs out.
  */
-async function decideInSequence(books: Books, sequence: readonly Examination[], timeUp: AbortSignal): Promise<Examination[] | undefined> {
+async function decideInSequence(
+  books: Books,
+  sequence: readonly Examination[],
+  timeUp: AbortSignal,
+): Promise<Examination[] | undefined> {
   const copies = sequence.map(({ replies, ...examination }) => ({
     ...examination,
     replies: replies && { complete: new Map(replies.complete), undo: new Map(replies.undo) },

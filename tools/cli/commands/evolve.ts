@@ -329,8 +329,7 @@ function progressPrinter(stream: NodeJS.WriteStream): (run: EvolveRun) => void {
     for (const step of steps.filter(({ phases }) => phases[0]?.state !== 'waiting')) {
       once(`${step.to}`, describeStep(step));
       for (const phase of step.phases) {
-        if (phase.isHeldUp === true)
-          once(phase.detail, [`  ! ${phase.name} is ${phase.detail}`]);
+        if (phase.isHeldUp === true) once(phase.detail, [`  ! ${phase.name} is ${phase.detail}`]);
         if (phase.state === 'running') return showStatus(`${phase.name}  ${phase.detail}`);
         if (phase.state === 'waiting') return;
         once(`${step.to} ${phase.name} ${phase.state}`, [describePhase(phase)]);

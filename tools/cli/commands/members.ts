@@ -45,8 +45,7 @@ async function members(options: MembersOptions): Promise<void> {
   const planned = (json ? [] : await processes.list()).filter(
     ({ name, service }) => service !== 'control-plane' && !name.startsWith(canaryName(service)),
   );
-  const describe = (view: ListedMembers): string =>
-    membersTable(view, listUnknown(planned, view.members));
+  const describe = (view: ListedMembers): string => membersTable(view, listUnknown(planned, view.members));
   if (watch !== true) {
     if (json) printJson(first);
     else process.stdout.write(describe(first));

@@ -6,7 +6,13 @@ import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#
 import { formatOffset } from '#input/clock-offset.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { restartCommand } from '#launcher/evolve/opened-data.js';
-import { inspectShop, lacksActiveCoordinator, listMissing, nothingRuns, type ShopStatus } from '#launcher/inspect-shop.js';
+import {
+  inspectShop,
+  lacksActiveCoordinator,
+  listMissing,
+  nothingRuns,
+  type ShopStatus,
+} from '#launcher/inspect-shop.js';
 import { isAlive } from '#launcher/process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
 import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
@@ -24,7 +30,9 @@ export function addStatus(program: Command): void {
   addShopOptions(
     program
       .command('status')
-      .description('show all planned processes with their health, memory and version; exit code 0 if all run and are ready'),
+      .description(
+        'show all planned processes with their health, memory and version; exit code 0 if all run and are ready',
+      ),
   ).action(status);
 }
 
@@ -42,9 +50,14 @@ async function showLaunched({ state: path, json }: ShopOptions): Promise<boolean
     recorded?.trouble !== undefined && ![recorded.launcher, ...recorded.processes].some(isAlive);
   const record = hasStopped ? undefined : recorded;
   const found = state && record ? await inspectShop(state, record) : nothingRuns;
-  const missing = (record ? listMissing(record) : []).map(
-    ({ name, kind, port }): MissingProcess => ({ name, kind, pid: null, port, state: 'down', memoryBytes: 0 }),
-  );
+  const missing = (record ? listMissing(record) : []).map(({ name, kind, port }): MissingProcess => ({
+    name,
+    kind,
+    pid: null,
+    port,
+    state: 'down',
+    memoryBytes: 0,
+  }));
   const shop = { ...found, processes: [...found.processes, ...missing] };
   if (json) printJson(shop);
   else process.stdout.write(record ? table(shop, record) : 'Nothing is running.\n');

@@ -40,7 +40,8 @@ function describeLeftOut(leftOut: readonly LeftOut[]): string[] {
   return Object.entries(leftOutReasons).flatMap(([reason, because]) => {
     const subjects = leftOut.filter((one) => one.reason === reason).map(({ subject }) => subject);
     const more = subjects.length - maxListedSubjects;
-    const list = subjects.slice(0, maxListedSubjects).join(', ') + (more > 0 ? `, and ${more} more (see --json)` : '');
+    const list =
+      subjects.slice(0, maxListedSubjects).join(', ') + (more > 0 ? `, and ${more} more (see --json)` : '');
     return subjects.length === 0 ? [] : `Not checked, because ${because}: ${list}.`;
   });
 }

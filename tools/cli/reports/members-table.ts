@@ -27,7 +27,10 @@ const columns: readonly [title: string, of: (member: ListedMember) => string][] 
 ];
 
 /** The view as a table, by name. @param missing the planned processes that the view lacks */
-export function membersTable({ version, detector, settled, members }: ListedMembers, missing: readonly { readonly name: string }[] = []): string {
+export function membersTable(
+  { version, detector, settled, members }: ListedMembers,
+  missing: readonly { readonly name: string }[] = [],
+): string {
   const ordered = [...members].sort((one, other) => one.name.localeCompare(other.name));
   const rows = [columns.map(([title]) => title), ...ordered.map((one) => columns.map(([, of]) => of(one)))];
   const lines = alignColumns(rows);

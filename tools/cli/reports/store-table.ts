@@ -25,7 +25,9 @@ export function storeTable(members: readonly ListedStoreMember[]): string {
   const responding = members.filter(({ state }) => state !== undefined).length;
   const warning = `\n! Only ${responding} of ${members.length} members respond. The store needs ${needed} to accept writes.\n`;
   const verdict = hasLeader
-    ? responding < members.length ? warning : ''
+    ? responding < members.length
+      ? warning
+      : ''
     : `\nNo member leads, so the store accepts no writes. ${needed} of ${members.length} members must reach each other.\n`;
   return `${renderTable(header, rows)}\n${verdict}`;
 }

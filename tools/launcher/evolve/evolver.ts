@@ -126,7 +126,9 @@ export class Evolver {
     const withBlocker = (step: EvolveStepView): EvolveStepView => ({
       ...step,
       phases: step.phases.map((phase) =>
-        phase.state === 'running' ? { ...phase, detail: `${waitingPrefix}${blocker}`, isHeldUp: true } : phase,
+        phase.state === 'running'
+          ? { ...phase, detail: `${waitingPrefix}${blocker}`, isHeldUp: true }
+          : phase,
       ),
     });
     return {

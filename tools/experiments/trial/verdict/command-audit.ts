@@ -38,7 +38,10 @@ const maxOutdatedMs = 20_000;
 
 const unreadBooks: LeftOut = { subject: "the books of the load's customers", reason: 'no-answer' };
 
-type Findings = Pick<CommandReport, 'checks' | 'differences' | 'leftOut' | 'versions' | 'newVersions' | 'shapeChanges'> & {
+type Findings = Pick<
+  CommandReport,
+  'checks' | 'differences' | 'leftOut' | 'versions' | 'newVersions' | 'shapeChanges'
+> & {
   readonly damagedOrderIds: Set<string>;
 };
 
@@ -170,14 +173,19 @@ export class CommandAudit {
     const catalogue = hasRefusals ? await listProducts(host.shop, cataloguePages).catch(() => undefined) : [];
     // The books of the load rest on the list of orders. A wrong list would make right orders look damaged.
     const isListWrong = this.differences.some(({ route }) => route === 'GET /api/orders');
-    const ofLoad = isListWrong || catalogue === undefined ? undefined : await auditLoad(load, customers, [this.catalogue, catalogue]);
+    const ofLoad =
+      isListWrong || catalogue === undefined
+        ? undefined
+        : await auditLoad(load, customers, [this.catalogue, catalogue]);
     const differences = [...this.differences, ...(ofLoad ?? [])];
     const books = judgeBooks(differences, ofLoad !== undefined);
     const damagedOrderIds = new Set([...violatorIds, ...differences.flatMap(({ orderId }) => orderId ?? [])]);
     await this.versions.read(control);
     const { known, running } = this.versions;
     // An instance that has never responded has no known version, and a canary may have been removed by the command.
-    const newVersions = known.filter((one) => running.includes(one) ? isCandidate(one) : one.isNew && one.work !== undefined);
+    const newVersions = known.filter((one) =>
+      running.includes(one) ? isCandidate(one) : one.isNew && one.work !== undefined,
+    );
     const unread = [
       ...(this.hasFirstReading ? [] : ['which versions are new (so all count as new)']),
       ...(this.shapes.hasOldAnswers || newVersions.length === 0 ? [] : ['the shape of the answers']),
@@ -205,7 +213,11 @@ function hasSoldSince({ plan, requests }: ContinuousLoad['measured'], sinceMs: n
 const isStrained = (load: ContinuousLoad): boolean =>
   load.recentRequests(strainedLatencyMs).some(({ dueMs, doneMs }) => doneMs - dueMs > strainedLatencyMs);
 
-function listUnchecked({ documentedRoutes }: TestShoppers, { changingSkus }: Shelf, { hasSkippedCache }: FreshReads): LeftOut[] {
+function listUnchecked(
+  { documentedRoutes }: TestShoppers,
+  { changingSkus }: Shelf,
+  { hasSkippedCache }: FreshReads,
+): LeftOut[] {
   const routes = [...documentedRoutes].filter((route) => routeChecks.every((check) => check.route !== route));
   const prices = changingSkus === 'all' ? ['all prices'] : changingSkus.map((sku) => `the price of ${sku}`);
   return [

@@ -21,7 +21,12 @@ async function sell({ anonymous = fresh, session = fresh, balanceMinor = 10, isR
   const reads = new FreshReads(() => isRedisDown);
   try {
     for (let sale = 0; sale < 3; sale++) {
-      await reads.checkSession(visit, buyer, { sku: 'mug', stockBefore: 5, confirmedAtMs: nowMs, hasSession: true });
+      await reads.checkSession(visit, buyer, {
+        sku: 'mug',
+        stockBefore: 5,
+        confirmedAtMs: nowMs,
+        hasSession: true,
+      });
       nowMs += 1_500;
       await reads.checkCache(visit);
     }
@@ -45,5 +50,8 @@ test.each([
     { session: { stock: 5, headers: {} } },
     'GET /api/products/{sku} wrongly: a session read the stock of mug from before its own order',
   ],
-  [{ balanceMinor: 11 }, 'GET /api/accounts/{id} wrongly: a session read the balance from before its own order'],
+  [
+    { balanceMinor: 11 },
+    'GET /api/accounts/{id} wrongly: a session read the balance from before its own order',
+  ],
 ])('%j: %s', async (shop, result) => expect(await sell(shop)).toBe(result));

@@ -48,7 +48,12 @@ export class FreshReads {
       this.count('balance', visit, account, 'a session read the balance from before its own order');
     const product = await buyer.ask(productRoute, { id: sale.sku, level }, 200);
     if (await showsFormerStock(visit, product, sale))
-      this.count('stock', visit, product, `a session read the stock of ${sale.sku} from before its own order`);
+      this.count(
+        'stock',
+        visit,
+        product,
+        `a session read the stock of ${sale.sku} from before its own order`,
+      );
   }
 
   /** Checks that the cache no longer has an entry from before the oldest sale whose invalidation is due. */

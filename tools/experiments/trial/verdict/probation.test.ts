@@ -90,11 +90,7 @@ test.each([
   ['shed load beside slow orders', 'holds, holds at 5', { failureAt: every(2, overloaded), orderMs: 500 }],
   ['shed load in a fast shop', 'undecided, undecided at 180', { failureAt: every(2, overloaded) }],
   ['errors on a busy machine', 'fails, undecided at 40', { failureAt: every(2, error), readMs: 500 }],
-  [
-    'changing prices',
-    'holds, holds at 5',
-    { failureAt: every(1, ending(409, 'price-changed')) },
-  ],
+  ['changing prices', 'holds, holds at 5', { failureAt: every(1, ending(409, 'price-changed')) }],
   ['a healthy canary', 'holds, holds at 20', { canaryAt: (at) => canary(5 * at) }],
   ['a canary with a small share', 'holds, holds at 80', { canaryAt: (at) => canary(at / 4) }],
   [

@@ -23,11 +23,13 @@ export class Shapes {
   }
 
   note({ route, check, status, trouble, version }: Attempt, body: unknown): void {
-    if (route === undefined || route === documentRoute || trouble !== undefined || version === undefined) return;
+    if (route === undefined || route === documentRoute || trouble !== undefined || version === undefined)
+      return;
     const walk = (value: unknown, path: string, context: string): void => {
-      if (Array.isArray(value)) return value.forEach((item) => walk(item, `${path.slice(0, -1)}[].`, context));
+      if (Array.isArray(value))
+        return value.forEach((item) => walk(item, `${path.slice(0, -1)}[].`, context));
       if (typeof value !== 'object' || value === null) return;
-      const entries = Object.entries(value);
+      const entries = Object.entries(value as Record<string, unknown>);
       // A rejected order has other fields than a confirmed order, so only objects in the same state are compared.
       const state = ['status', 'code'].map((name) => new Map(entries).get(name));
       const key = `${context} ${path} ${state.join()}`;
@@ -48,7 +50,8 @@ export class Shapes {
         for (const name of new Set([...(old?.keys() ?? []), ...fields.keys()])) {
           const change = describeChange(path + name, old?.get(name), fields.get(name));
           const text = `${nameOf(version)} ${change}`;
-          if (change !== undefined) routesByChange.set(text, (routesByChange.get(text) ?? new Set<string>()).add(route));
+          if (change !== undefined)
+            routesByChange.set(text, (routesByChange.get(text) ?? new Set<string>()).add(route));
         }
     return [...routesByChange].map(([text, routes]) => `${text} on ${[...routes].sort().join(', ')}`).sort();
   }
@@ -63,12 +66,18 @@ export class Shapes {
   }
 }
 
-const typeOf = (value: unknown): string => (value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value);
+const typeOf = (value: unknown): string =>
+  value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value;
 
 function describeChange(field: string, old?: Set<string>, now?: Set<string>): string | undefined {
   if (old === undefined) return `adds the field “${field}”`;
   if (now === undefined) return `omits the field “${field}”`;
   // null stands for a value that is not known yet.
-  const [former, types] = [old, now].map((all) => [...all].filter((type) => type !== 'null').sort().join(' or '));
+  const [former, types] = [old, now].map((all) =>
+    [...all]
+      .filter((type) => type !== 'null')
+      .sort()
+      .join(' or '),
+  );
   return former && types && former !== types ? `changes “${field}” from ${former} to ${types}` : undefined;
 }

@@ -124,7 +124,8 @@ export class Shopper {
     const text = this.orders.some(({ made }) => made.id === order.id)
       ? `two purchases got the same order ${order.id}`
       : compareOrder(body, order);
-    if (text !== undefined) throw new Contradiction({ text: `on POST /api/orders, ${text}`, orderId: order.id });
+    if (text !== undefined)
+      throw new Contradiction({ text: `on POST /api/orders, ${text}`, orderId: order.id });
     this.orders.push({ key, body, made: order, createdBy: reply.servedBy });
     const totalMinor = order.totalMinor ?? 0;
     if (order.code !== 'price-changed' || !lines.some(({ offer }) => shelf.hasNewPrice(offer)))
@@ -142,7 +143,12 @@ export class Shopper {
       const after = await this.lookUp(sku);
       this.compareStock(offer, quantity, after);
       if (index === 0 && after.available < offer.available)
-        await freshReads.checkSession(this.visit, this, { sku, stockBefore: offer.available, confirmedAtMs, hasSession: reply.hasSession === true });
+        await freshReads.checkSession(this.visit, this, {
+          sku,
+          stockBefore: offer.available,
+          confirmedAtMs,
+          hasSession: reply.hasSession === true,
+        });
     }
     const wrongPrice = shelf.findWrongPrice();
     if (wrongPrice !== undefined) throw new Contradiction(wrongPrice);

@@ -159,14 +159,29 @@ async function send(client: FrontDoorClient, route: Route, question: Question): 
       path: parameters === '' ? path : `${path}?${parameters}`,
       token,
       body: typeof body === 'function' ? body() : body,
-      headers: { ...(body === undefined && !mayBeStale && strong), ...(level && { 'x-consistency': level }), ...(key && { 'idempotency-key': key }) },
+      headers: {
+        ...(body === undefined && !mayBeStale && strong),
+        ...(level && { 'x-consistency': level }),
+        ...(key && { 'idempotency-key': key }),
+      },
       timeoutMs: attemptTimeoutMs,
     });
     const { status, headers } = response;
     const code = problemSchema.safeParse(response.body).data?.code;
     const age = headers.has('x-degraded') ? null : headers.get('x-cache-age-ms');
-    const source = { servedBy: headers.get('x-served-by') ?? '', ...(age !== null && { cacheAgeMs: Number(age) }) };
-    return { route, status, code, body: response.body, createdBy, hasSession: headers.has('x-session'), ...source };
+    const source = {
+      servedBy: headers.get('x-served-by') ?? '',
+      ...(age !== null && { cacheAgeMs: Number(age) }),
+    };
+    return {
+      route,
+      status,
+      code,
+      body: response.body,
+      createdBy,
+      hasSession: headers.has('x-session'),
+      ...source,
+    };
   } catch (error) {
     return { route, loss: lossOfError(error), servedBy: '' };
   }

@@ -25,13 +25,12 @@ export interface ListedStoreMember {
   readonly lag: number | undefined;
 }
 
-const timeoutMs = 1_000;
-
 /** Asks every member for its state. */
 export async function listStoreMembers(
   members: readonly { readonly name: string; readonly address: string }[],
+  timeoutMs = 1_000,
 ): Promise<ListedStoreMember[]> {
-  const states = await Promise.all(members.map(({ address }) => readState(address)));
+  const states = await Promise.all(members.map(({ address }) => readState(address, timeoutMs)));
   const last = Math.max(0, ...states.map((state) => state?.committedIndex ?? 0));
   return members.map(({ name, address }, index) => {
     const state = states[index];
@@ -39,7 +38,7 @@ export async function listStoreMembers(
   });
 }
 
-async function readState(address: string): Promise<StoreMemberState | undefined> {
+async function readState(address: string, timeoutMs: number): Promise<StoreMemberState | undefined> {
   let response: Response;
   try {
     response = await fetch(`http://${address}/member`, { signal: AbortSignal.timeout(timeoutMs) });

@@ -15,6 +15,8 @@ interface StoreCommandOptions extends CommonOptions {
 }
 
 const watchEveryMs = 500;
+/** On a busy machine, a shorter wait can show a healthy member as silent. */
+const singleLookMs = 5_000;
 
 export function addStore(program: Command): void {
   program
@@ -48,7 +50,7 @@ async function store(options: StoreCommandOptions): Promise<void> {
   const { json, watch } = options;
   const members = options.endpoints?.map((address) => ({ name: '', address })) ?? launchedMembers(options);
   for (;;) {
-    const listed = await listStoreMembers(members);
+    const listed = await listStoreMembers(members, watch ? undefined : singleLookMs);
     if (!json) show(storeTable(listed), watch);
     else if (watch) process.stdout.write(`${JSON.stringify(listed)}\n`);
     else printJson(listed);

@@ -150,7 +150,7 @@ export interface LeftOut {
    * - `other-service`: the new version could answer the route, but nginx sends it to another service.
    * - `no-answer`: the run ended before the check got a right answer.
    * - `price-changing`: orders were charged at more than one price.
-   * - `redis-trouble`: the cache may serve old values while Redis does not respond.
+   * - `cache-trouble`: the cache may serve old values while Redis does not respond, or the shop is overloaded.
    * - `unread-before`: the shop did not answer the reading before the command.
    */
   readonly reason:
@@ -158,7 +158,7 @@ export interface LeftOut {
     | 'other-service'
     | 'no-answer'
     | 'price-changing'
-    | 'redis-trouble'
+    | 'cache-trouble'
     | 'unread-before';
 }
 

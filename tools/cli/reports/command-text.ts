@@ -31,7 +31,7 @@ const leftOutReasons: Readonly<Record<LeftOut['reason'], string>> = {
   'other-service': 'another service answers them in this shop',
   'price-changing': 'they were changing',
   'no-answer': 'the run ended before a right answer',
-  'redis-trouble': 'Redis did not respond',
+  'cache-trouble': 'Redis did not respond, or the shop was overloaded',
   'unread-before': 'a reading before the command failed',
 };
 const maxListedSubjects = 5;

@@ -223,7 +223,7 @@ function listUnchecked(
   return [
     ...routes.map((subject): LeftOut => ({ subject, reason: 'no-step' })),
     ...prices.map((subject): LeftOut => ({ subject, reason: 'price-changing' })),
-    ...(hasSkippedCache ? [{ subject: 'the age of cached products', reason: 'redis-trouble' } as const] : []),
+    ...(hasSkippedCache ? [{ subject: 'the age of cached products', reason: 'cache-trouble' } as const] : []),
   ];
 }
 

@@ -6,8 +6,14 @@ const id = '01900000-0000-7000-8000-000000000000';
 const fresh = { stock: 4, headers: {} };
 const cached = (ageMs, more) => ({ stock: 5, headers: { 'x-cache-age-ms': String(ageMs), ...more } });
 
-/** Lowers the stock from 5 to 4 three times, in virtual time. Returns the first complaint, or whether all was checked. */
-async function sell({ anonymous = fresh, session = fresh, balanceMinor = 10, isRedisDown = false }) {
+/** Lowers the stock from 5 to 4 twice, in virtual time. Returns the first complaint, or whether all was checked. */
+async function sell({
+  anonymous = fresh,
+  session = fresh,
+  balanceMinor = 10,
+  isRedisDown = false,
+  isStrained = false,
+}) {
   let nowMs = 0;
   const send = async ({ path, headers: { 'x-consistency': level } }) => {
     const { stock, headers } = level === 'strong' ? fresh : level === undefined ? anonymous : session;
@@ -16,17 +22,18 @@ async function sell({ anonymous = fresh, session = fresh, balanceMinor = 10, isR
       : { sku: 'mug', name: 'Mug', priceMinor: 1, available: stock };
     return { status: 200, body, headers: new Headers({ 'x-served-by': 'shop-1', ...headers }) };
   };
-  const visit = new Visit({ shop: { send }, nowMs: () => nowMs, isStrained: () => false, record: () => {} });
+  const visit = new Visit({
+    shop: { send },
+    nowMs: () => nowMs,
+    isStrained: () => isStrained,
+    record: () => {},
+  });
   const buyer = { account: { id }, balanceMinor: 10, ask: (route, asked) => visit.ask(route, asked, [200]) };
   const reads = new FreshReads(() => isRedisDown);
   try {
-    for (let sale = 0; sale < 3; sale++) {
-      await reads.checkSession(visit, buyer, {
-        sku: 'mug',
-        stockBefore: 5,
-        confirmedAtMs: nowMs,
-        hasSession: true,
-      });
+    for (let sale = 0; sale < 2; sale++) {
+      const sales = ['mug', 'cup'].map((sku) => ({ sku, stockBefore: 5, confirmedAtMs: nowMs }));
+      await reads.checkOrder(visit, buyer, sales, true);
       nowMs += 1_500;
       await reads.checkCache(visit);
     }
@@ -44,11 +51,12 @@ test.each([
   ],
   [{ anonymous: cached(2_000), isRedisDown: true }, 'not checked'],
   [{ anonymous: cached(2_000, { 'x-degraded': 'stale' }) }, 'passed'],
+  [{ anonymous: cached(2_000), isStrained: true }, 'not checked'],
   // A reader without a session may get an old value from a replica.
   [{ anonymous: { stock: 5, headers: {} } }, 'passed'],
   [
     { session: { stock: 5, headers: {} } },
-    'GET /api/products/{sku} wrongly: a session read the stock of mug from before its own order',
+    'GET /api/products/{sku} wrongly: a session read the stock of cup from before its own order',
   ],
   [
     { balanceMinor: 11 },

@@ -3,13 +3,11 @@ import { accountSchema } from '#contract/account/schemas.js';
 import { productSchema } from '#contract/inventory/products.js';
 import type { Question, Reply, Visit } from './visit.js';
 
-/** A confirmed purchase of a product, whose effect a strong read has shown. */
+/** A confirmed purchase of a product. */
 export interface Sale {
   readonly sku: string;
   readonly stockBefore: number;
   readonly confirmedAtMs: number;
-  /** False in a shop without replicas, which returns no session token. */
-  readonly hasSession: boolean;
 }
 
 interface Buyer {
@@ -24,10 +22,10 @@ const level = 'read-your-writes;strategy=token';
 /** An invalidation follows its commit, and a process shares a lookup for 100 ms. */
 const invalidationMs = 1_000;
 /** A crash can lose a single invalidation, so a promise counts as broken only after this many stale reads. */
-const minStaleReads = 3;
+const minStaleReads = 2;
 
 export class FreshReads {
-  /** True if a purchase went unchecked, because the cache may serve old values while Redis is in trouble. */
+  /** True if a purchase went unchecked, because the cache may be old while Redis or the shop is in trouble. */
   hasSkippedCache = false;
   private readonly waiting: (Sale & { readonly dueMs: number })[] = [];
   private readonly staleReads = { balance: 0, stock: 0, cache: 0 };
@@ -39,13 +37,18 @@ export class FreshReads {
     await visit.ask(productRoute, { id: sku, mayBeStale: true }, [200]);
   }
 
-  /** Checks that the buyer's session sees its purchase at once, and schedules the check for other readers. */
-  async checkSession(visit: Visit, buyer: Buyer, sale: Sale): Promise<void> {
-    this.waiting.push({ ...sale, dueMs: visit.around.nowMs() + invalidationMs });
-    if (!sale.hasSession) return;
+  /**
+   * Schedules the check of the cache for the first product, and checks that the buyer's session sees its order at once.
+   * The session reads the second product, because its read refreshes the entry, and would hide a lost invalidation.
+   * @param hasSession false in a shop without replicas, which returns no session token
+   */
+  async checkOrder(visit: Visit, buyer: Buyer, [first, sale]: Sale[], hasSession: boolean): Promise<void> {
+    if (first !== undefined) this.waiting.push({ ...first, dueMs: visit.around.nowMs() + invalidationMs });
+    if (!hasSession) return;
     const account = await buyer.ask('GET /api/accounts/{id}', { id: buyer.account.id, level }, 200);
     if (visit.parse(account, accountSchema).balanceMinor !== buyer.balanceMinor)
       this.count('balance', visit, account, 'a session read the balance from before its own order');
+    if (sale === undefined) return;
     const product = await buyer.ask(productRoute, { id: sale.sku, level }, 200);
     if (await showsFormerStock(visit, product, sale))
       this.count(
@@ -64,8 +67,8 @@ export class FreshReads {
     this.waiting.shift();
     const reply = await visit.ask(productRoute, { id: sale.sku, mayBeStale: true }, [200]);
     const sinceMs = nowMs() - sale.confirmedAtMs;
-    if ((reply.cacheAgeMs ?? 0) <= sinceMs || isStrained()) return;
-    if (this.isRedisInTrouble()) this.hasSkippedCache = true;
+    if ((reply.cacheAgeMs ?? 0) <= sinceMs) return;
+    if (this.isRedisInTrouble() || isStrained()) this.hasSkippedCache = true;
     else if (await showsFormerStock(visit, reply, sale)) {
       const after = `${(sinceMs / 1_000).toFixed(1)} s after an order`;
       this.count('cache', visit, reply, `${after}, the cache still had the former stock of ${sale.sku}`);

@@ -139,17 +139,10 @@ export class Shopper {
     shelf.charge(order, sentAtMs);
     for (const [index, { sku, quantity, offer }] of lines.entries()) {
       const isAsShown = order.items.some((item) => item.sku === sku && item.priceMinor === offer.priceMinor);
-      if (index > 0 && isAsShown) continue;
-      const after = await this.lookUp(sku);
-      this.compareStock(offer, quantity, after);
-      if (index === 0 && after.available < offer.available)
-        await freshReads.checkSession(this.visit, this, {
-          sku,
-          stockBefore: offer.available,
-          confirmedAtMs,
-          hasSession: reply.hasSession === true,
-        });
+      if (index === 0 || !isAsShown) this.compareStock(offer, quantity, await this.lookUp(sku));
     }
+    const sales = lines.map(({ sku, offer }) => ({ sku, stockBefore: offer.available, confirmedAtMs }));
+    await freshReads.checkOrder(this.visit, this, sales, reply.hasSession === true);
     const wrongPrice = shelf.findWrongPrice();
     if (wrongPrice !== undefined) throw new Contradiction(wrongPrice);
     return order;

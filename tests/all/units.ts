@@ -118,7 +118,7 @@ export function listUnits(): Unit[] {
     ]),
     unit('campaign/kills', 10, 'crash', '--kill'),
     ...[1, 6, 11].map((seed) =>
-      unit(`histories/${seed}`, 21, 'crash', '--histories', '--minutes', '20', '--seed', `${seed}`),
+      unit(`histories/${seed}`, 20, 'crash', '--histories', '--minutes', '19', '--seed', `${seed}`),
     ),
     ...[...clusterRows, ...userRows].map(([name, minutes, ...checks]) =>
       unit(`cluster/${name}`, minutes, 'test-cluster', ...checks),

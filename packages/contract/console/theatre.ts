@@ -1,3 +1,4 @@
+import type { CustomerCall } from '#protocols/trace/customer.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import type { Outcome } from './attempt-outcome.js';
 import type { PlaceOrder } from './shop.js';
@@ -13,6 +14,8 @@ export interface PlacedOrder {
   readonly outcome: Outcome;
   /** Time until the customer knew the outcome. Absent while it is unknown. */
   readonly waitedMs?: number;
+  /** The first attempt, and the latest attempt up to the outcome. */
+  readonly calls?: readonly CustomerCall[];
 }
 
 /** Response of `GET /api/orders/{gid}/events`. */

@@ -1,7 +1,8 @@
+import { customer } from './customer.js';
 import type { ProtocolEvent } from './protocol-event.js';
 
 /**
- * Participating processes from left to right: the caller of the transaction, the coordinators, and the
+ * Participating processes from left to right: the customer, the caller of the transaction, the coordinators, and the
  * participants in the order of their branches.
  */
 export function lanesOf(events: readonly ProtocolEvent[]): string[] {
@@ -16,6 +17,7 @@ export function lanesOf(events: readonly ProtocolEvent[]): string[] {
     .filter((name) => name !== '' && laneOf(name, [...recorded]) === undefined);
   const branches = firstBranches(events);
   const rank = (name: string): number => {
+    if (name === customer) return -3;
     if (askers.has(name)) return -2;
     return serviceOf(name) === 'coordinator'
       ? -1

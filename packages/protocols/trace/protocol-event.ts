@@ -42,7 +42,11 @@ export type What =
   | ConsensusStep
   /** Recorded by the control plane: the process has ended, or has restarted. */
   | { kind: 'crashed' }
-  | { kind: 'restarted' };
+  | { kind: 'restarted' }
+  /** What the customer knows after a timeout, and after asking again. Only `withCustomer` adds it. */
+  | { kind: 'knows'; outcome: CallOutcome };
+
+export type CallOutcome = 'success' | 'failure' | 'timeout';
 
 /** A step towards an agreement in a consensus group. */
 export interface ConsensusStep {

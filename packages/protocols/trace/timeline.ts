@@ -1,4 +1,5 @@
 import { causalOrder, type Step } from './causal-order.js';
+import { customer } from './customer.js';
 import type { ProtocolEvent } from './protocol-event.js';
 
 /** A step of the transaction. Repetitions without another event in between are one entry. */
@@ -8,12 +9,16 @@ export interface StepEntry {
   readonly times: number;
   /** Time of the last repetition. */
   readonly untilUs: number;
+  /** For a fault that has dropped a response: the process that waits for this response. */
+  readonly lostTo?: string | undefined;
 }
 
 /** A time without events. */
 export interface PauseEntry {
   readonly kind: 'pause';
   readonly us: number;
+  /** True if a request of the customer is open. */
+  readonly isCustomerWaiting?: boolean;
 }
 
 export type TimelineEntry = StepEntry | PauseEntry;
@@ -25,11 +30,30 @@ const minPauseUs = 300_000;
 export function timelineOf(events: readonly ProtocolEvent[]): TimelineEntry[] {
   const entries = foldRepeats(causalOrder(withoutSecondReports(events)));
   let latestUs = entries[0]?.step.atUs ?? 0;
+  let isCustomerWaiting = false;
   return entries.flatMap((entry): TimelineEntry[] => {
     const us = entry.step.atUs - latestUs;
     latestUs = Math.max(latestUs, entry.untilUs);
-    return us >= minPauseUs ? [{ kind: 'pause', us }, entry] : [entry];
+    const pause = { kind: 'pause', us, isCustomerWaiting } as const;
+    const { step } = entry;
+    const actors = step.kind === 'local' ? [step.event.process] : [step.message.from, step.message.to];
+    if (actors.includes(customer)) isCustomerWaiting = step.kind !== 'local' && step.message.from === customer;
+    const marked = { ...entry, lostTo: receiverOfLostResponse(step, events) };
+    return us >= minPauseUs ? [pause, marked] : [marked];
   });
+}
+
+/** A dropped response is never sent, so only its request names the receiver. */
+function receiverOfLostResponse(step: Step, events: readonly ProtocolEvent[]): string | undefined {
+  if (step.kind !== 'local') return undefined;
+  const { process, atUs, what: fault } = step.event;
+  if (fault.kind !== 'fault' || fault.action !== 'drop-reply') return undefined;
+  const [, message, moment] = fault.point.split('.');
+  const request = events
+    .filter((event) => event.process === process && event.atUs <= atUs)
+    .sort((a, b) => b.atUs - a.atUs)
+    .find(({ what }) => what.kind === 'received' && what.message === message)?.what;
+  return moment === 'before-reply' && request?.kind === 'received' ? request.from : undefined;
 }
 
 /** Both the process and the control plane report a crash. */

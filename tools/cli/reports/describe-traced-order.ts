@@ -1,5 +1,7 @@
 import type { WrittenFault } from '#labs/commit/fault-syntax.js';
 import { isForAll, type TracedOrder } from '#labs/commit/trace-order.js';
+import { timeoutOf, withCustomer } from '#protocols/trace/customer.js';
+import { describeTimeout } from '#protocols/trace/diagram/describe-timeout.js';
 import { holdsOf } from '#protocols/trace/measure.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import {
@@ -8,11 +10,12 @@ import {
   describeMissing,
   describeOrder,
   summarizeInvariants,
+  whole,
 } from './describe-verdict.js';
 
 /** The diagram, the outcome, the time in doubt, and the invariants. */
 export function describeTracedOrder(
-  { order, transaction, verdict }: TracedOrder,
+  { order, transaction, verdict, calls }: TracedOrder,
   faults: readonly WrittenFault[],
   colour: boolean,
   noun: 'order' | 'transfer' = 'order',
@@ -22,8 +25,11 @@ export function describeTracedOrder(
     (fault) =>
       !isForAll(fault) && !events.some(({ what }) => what.kind === 'fault' && what.point === fault.point),
   );
+  const drawn = withCustomer(events, calls);
+  const timeout = timeoutOf(drawn);
   const lines = [
-    drawDiagram(events, { colour }),
+    drawDiagram(drawn, { colour }),
+    ...(timeout ? [...describeTimeout(timeout, (ms) => `${whole(ms)} ms`, noun), ''] : []),
     describeOrder(order),
     describeHolds(holdsOf(events)),
     ...idle.map(({ point }) => `the fault at ${point} never acted: this ${noun} did not reach it`),

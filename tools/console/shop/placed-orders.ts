@@ -9,6 +9,7 @@ interface Sent extends Omit<PlacedOrder, 'gid' | 'outcome'> {
   gid?: string;
   outcome?: PlacedOrder['outcome'];
   waitedMs?: number;
+  calls?: NonNullable<PlacedOrder['calls']>;
 }
 
 /** The latest orders that visitors placed through this console, without their customers. */
@@ -38,7 +39,11 @@ export class PlacedOrders {
     if (attempt.orderId !== undefined) order.gid = attempt.orderId;
     if (order.waitedMs !== undefined) return false;
     order.outcome = outcomeOf(attempt, order.outcome);
-    if (order.outcome !== 'timeout') order.waitedMs = this.nowMs() - order.atMs;
+    const { status, servedBy, afterMs } = attempt;
+    const [endedAtMs, first] = [this.nowMs(), order.calls?.[0]];
+    const call = { sentAtMs: endedAtMs - afterMs, endedAtMs, outcome: order.outcome, status, servedBy };
+    order.calls = first ? [first, { request: 'retry', ...call }] : [{ request: 'order', ...call }];
+    if (order.outcome !== 'timeout') order.waitedMs = endedAtMs - order.atMs;
     return order.outcome === 'success';
   }
 

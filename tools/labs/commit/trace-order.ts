@@ -5,6 +5,8 @@ import type { NewFault } from '#client/faults-client.js';
 import type { NewOrder, NewTransfer, PlacedOrder, CustomerSession } from '#client/customer-session.js';
 import type { WrittenFault } from './fault-syntax.js';
 import type { Undo } from '#hosts/cleanup.js';
+import type { CustomerCall } from '#protocols/trace/customer.js';
+import { recordingCalls } from './record-calls.js';
 import type { Step } from '../lab.js';
 import { settledTransaction, type SettleStep } from './settle.js';
 
@@ -24,7 +26,11 @@ export interface TracedOrder {
   /** Undefined if the shop has recorded no order. */
   readonly transaction: RecordedTransaction | undefined;
   readonly verdict: Verdict;
+  /** The customer's requests, for the diagram. */
+  readonly calls?: readonly CustomerCall[];
 }
+
+const knownOutcomes: Partial<Record<PlacedOrder['outcome'], CustomerCall['outcome']>> = { CONFIRMED: 'success', REJECTED: 'failure' };
 
 const traceTtlMs = 120_000;
 const onceTtlMs = 60_000;
@@ -57,8 +63,9 @@ export async function traceOrder(
   try {
     for (const fault of faults)
       ids.push((await control.faults.add(faultRequest(fault, correlationId, faultTtlMs))).id);
+    const made: CustomerCall[] = [];
     const [placed] = await Promise.all([
-      placeWatched(parts, order, correlationId),
+      placeWatched({ ...parts, customer: recordingCalls(parts.customer, made) }, order, correlationId),
       meanwhile?.(correlationId),
     ]);
     if (placed.id === undefined)
@@ -66,7 +73,9 @@ export async function traceOrder(
     const pauseMs = Math.max(0, ...faults.map(({ durationMs }) => durationMs ?? 0)) || undefined;
     const settling = { maxWaitMs: maxSettlingMs, pauseMs, emit };
     const transaction = await settledTransaction(control, placed.id, settling);
-    return { order: placed, transaction, verdict: await control.invariants(invariantsWaitMs) };
+    const outcome = knownOutcomes[placed.outcome] ?? 'timeout';
+    const calls = made.map((call) => (call === made.at(-1) ? { ...call, outcome } : call));
+    return { order: placed, transaction, calls, verdict: await control.invariants(invariantsWaitMs) };
   } finally {
     await clearFaults();
   }

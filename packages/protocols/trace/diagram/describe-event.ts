@@ -1,6 +1,7 @@
 import { assertNever } from '../../assert.js';
 import type { ConsensusStep, What } from '../protocol-event.js';
 import type { Style } from './diagram-row.js';
+import { knowledge } from './describe-timeout.js';
 
 export interface Description {
   readonly symbol: string;
@@ -76,6 +77,8 @@ export function describeEvent(what: What): Description {
       return { symbol: '☠', text: 'ended', style: 'bad' };
     case 'restarted':
       return { symbol: '○', text: 'restarts', style: 'good' };
+    case 'knows':
+      return { symbol: what.outcome === 'timeout' ? '?' : '●', text: knowledge[what.outcome], style: 'strong' };
     default:
       return assertNever(what);
   }

@@ -3,7 +3,7 @@ import type { Message, Step } from '../causal-order.js';
 import { describeEvent, legend, type Description } from './describe-event.js';
 import { DiagramRow } from './diagram-row.js';
 import { laneOf, lanesOf } from '../lanes.js';
-import { timelineOf } from '../timeline.js';
+import { timelineOf, type PauseEntry } from '../timeline.js';
 import { wrap } from './wrap.js';
 
 export interface DiagramOptions {
@@ -61,13 +61,16 @@ class Diagram {
     this.header();
     for (const entry of timeline) {
       if (entry.kind === 'pause') {
-        this.pause(entry.us);
+        this.pause(entry);
         continue;
       }
-      const { step, times, untilUs } = entry;
+      const { step, times, untilUs, lostTo } = entry;
       this.startUs ??= step.atUs;
       this.lastUs = step.atUs;
       this.step(step, times > 1 ? `, ${times} times until ${this.offsetMs(untilUs)}` : '');
+      if (step.kind !== 'local' || lostTo === undefined) continue;
+      const ends = { from: step.event.process, to: lostTo, sentAtUs: step.atUs, receivedAtUs: undefined };
+      this.step({ kind: 'lost', atUs: step.atUs, message: { ...ends, text: 'response lost' } }, '');
     }
     const lines = this.rows.map((row) => row.toString(this.options.colour ?? false));
     return `${[...lines, '', this.options.legend ?? legend].join('\n')}\n`;
@@ -87,10 +90,11 @@ class Diagram {
     this.rows.push(...(tooLong ? [top, second] : [top]));
   }
 
-  private pause(us: number): void {
+  private pause({ us, isCustomerWaiting }: PauseEntry): void {
     const row = new DiagramRow().put(firstLane - 3, '⋮', 'faint');
     this.states.forEach((state, lane) => row.put(this.column(lane), state === 'gone' ? ' ' : '┊', 'faint'));
     row.put(this.column(this.lanes.length - 1) + 3, `${(us / 1e6).toFixed(1)} s`, 'faint');
+    if (isCustomerWaiting) row.put(this.column(0) + 2, 'the customer waits ', 'strong');
     this.rows.push(row);
   }
 

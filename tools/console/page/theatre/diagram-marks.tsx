@@ -64,6 +64,13 @@ export function DiagramArrow({ line: { x1, y1, x2, y2, ending }, font }: ArrowPr
           transform={`translate(${round(tipX)} ${round(tipY)}) rotate(${round(degrees)})`}
         />
       )}
+      {ending === 'broken' && (
+        <path
+          class="break"
+          d="M-9 -9L9 9M-9 9L9 -9"
+          transform={`translate(${round(tipX)} ${round(tipY)}) scale(${round(font / 22)})`}
+        />
+      )}
       {ending === 'lost' && <DiagramMark name="timeout" x={tipX} y={tipY} font={font * 0.9} />}
     </>
   );

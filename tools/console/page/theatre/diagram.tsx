@@ -1,7 +1,9 @@
 import { Component } from 'preact';
+import { customer } from '#protocols/trace/customer.js';
 import { DiagramArrow, DiagramMark, round } from './diagram-marks.js';
 import type { Layout, PlacedStep } from './layout.js';
 import type { Picture } from './picture.js';
+import { texts } from './texts.js';
 
 export interface DiagramProps {
   readonly picture: Picture;
@@ -29,7 +31,7 @@ export function LaneNames({ picture, layout, width, height, font }: LaneNamesPro
       </text>
       {picture.lanes.map(({ title }, lane) => (
         <text key={title} x={round(layout.lanesX[lane] ?? 0)} y={round(height * 0.62)} font-size={font}>
-          {title}
+          {title === customer ? texts().customer : title}
         </text>
       ))}
     </svg>
@@ -65,6 +67,15 @@ export function Diagram(props: DiagramProps) {
           {text}
         </text>
       ))}
+      {layout.notes
+        .filter(({ kind }) => kind === 'wait')
+        .map(({ y }) => (
+          <g key={y} class={`step timeout ${current !== undefined && current.y < y ? 'future' : 'past'}`}>
+            <text class="label" x={round((layout.lanesX[0] ?? 0) + font)} y={round(y + font * 0.35)} font-size={font}>
+              {texts().waits}
+            </text>
+          </g>
+        ))}
       {(['signs', 'texts'] as const).map((part) =>
         drawn.map((placed) => (
           <Step
@@ -102,7 +113,7 @@ function Lanes({ picture, layout, font, rowHeight }: DiagramProps) {
         />
       ))}
       {layout.notes
-        .filter(({ kind }) => kind === 'pause')
+        .filter(({ kind }) => kind !== 'axis')
         .map(({ y }) => (
           <rect
             key={y}

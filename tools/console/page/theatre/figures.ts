@@ -1,4 +1,5 @@
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
+import { customer, hasOutcome } from '#protocols/trace/customer.js';
 import { holdsOf } from '#protocols/trace/measure.js';
 
 /** Numbers with which two protocols can be compared. */
@@ -12,14 +13,14 @@ export interface Figures {
   readonly isReservation: boolean;
 }
 
+function involvesCustomer({ process, what }: ProtocolEvent): boolean {
+  return [process, 'to' in what && what.to, 'from' in what && what.from].includes(customer);
+}
+
 export function figuresOf(events: readonly ProtocolEvent[]): Figures {
-  const ordered = [...events].sort((a, b) => a.atUs - b.atUs);
+  const ordered = events.filter((event) => !involvesCustomer(event)).sort((a, b) => a.atUs - b.atUs);
   const [first] = ordered;
-  const known = ordered.find(
-    ({ process, what }) =>
-      process === first?.process &&
-      (what.kind === 'ended' || (what.kind === 'received' && what.message.startsWith('execute: '))),
-  );
+  const known = ordered.find(({ process, what }) => process === first?.process && hasOutcome(what));
   const messages = ordered.filter(({ what }) => what.kind === 'sent');
   return {
     messages: messages.length,

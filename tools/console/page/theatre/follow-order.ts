@@ -1,9 +1,11 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal, type ReadonlySignal } from '@preact/signals';
 import type { RecordedOrder } from '#contract/console/theatre.js';
+import { withCustomer } from '#protocols/trace/customer.js';
 import { unrest } from '#protocols/trace/unrest.js';
 import { ApiError, call } from '../shell/api.js';
 import { nextVisibility } from '../shell/live.js';
+import { orders } from '../shop/orders.js';
 import type { OrderState, ShownOrder } from './shown-order.js';
 
 const pollMs = 250;
@@ -18,13 +20,15 @@ const retryMs = 1_000;
 /** Reads the events of an order, and reads them again until the transaction has settled. */
 export function useOrder(gid: string | undefined): ReadonlySignal<OrderState> {
   const state = useSignal<OrderState>({ kind: 'loading' });
+  // A retry of this page can follow long after the transaction has settled.
+  const attempts = orders.value.find(({ orderId }) => orderId === gid)?.attempts;
   useEffect(() => {
     if (gid === undefined) return undefined;
     const end = new AbortController();
-    state.value = { kind: 'loading' };
+    if (state.value.kind !== 'shown' || state.value.order.gid !== gid) state.value = { kind: 'loading' };
     void follow(gid, end.signal, (next) => (state.value = next));
     return () => end.abort();
-  }, [gid]);
+  }, [gid, attempts]);
   return state;
 }
 
@@ -56,7 +60,8 @@ async function follow(gid: string, signal: AbortSignal, show: (state: OrderState
 async function read(gid: string): Promise<ShownOrder | string> {
   try {
     const order = await call<RecordedOrder>('GET', `/api/orders/${encodeURIComponent(gid)}/events`);
-    return { ...order, waitedMs: order.placed?.waitedMs, isRecorded: order.isCopy };
+    const events = withCustomer(order.events, order.placed?.calls);
+    return { ...order, events, waitedMs: order.placed?.waitedMs, isRecorded: order.isCopy };
   } catch (error) {
     if (error instanceof ApiError) return error.code;
     throw error;

@@ -1,6 +1,8 @@
 import { assertNever } from '#protocols/assert.js';
 import type { FaultAction } from '#protocols/commit/failpoints.js';
-import type { What } from '#protocols/trace/protocol-event.js';
+import { customer } from '#protocols/trace/customer.js';
+import { knowledge } from '#protocols/trace/diagram/describe-timeout.js';
+import type { CallOutcome, What } from '#protocols/trace/protocol-event.js';
 import type { StepRow } from './picture.js';
 import { inChinese } from './words/in-chinese.js';
 
@@ -15,7 +17,10 @@ export interface LabelWords {
   readonly timeout: (from: string) => string;
   readonly unreached: (from: string) => string;
   readonly rejects: (message: string, code: string) => string;
-  readonly fault: (action: FaultAction, point: string) => string;
+  readonly faults: Readonly<Record<FaultAction, string>>;
+  /** The labels of the customer's requests, the longest first. */
+  readonly requests: Readonly<Record<string, readonly string[] | undefined>>;
+  readonly knows: Readonly<Record<CallOutcome, string>>;
   readonly takesOver: string;
   readonly alone: Readonly<Record<'committed' | 'aborted', string>>;
   readonly diverged: string;
@@ -44,7 +49,9 @@ export const englishLabels: LabelWords = {
   timeout: (from) => `no response from ${from}`,
   unreached: (from) => `${from} not reached`,
   rejects: (message, code) => `rejects ${message}: ${code}`,
-  fault: (action, point) => `${englishFaults[action]} at ${point}`,
+  faults: englishFaults,
+  requests: { retry: ['retry with the same key', 'retry, same key', 'retry'] },
+  knows: knowledge,
   takesOver: 'takes over',
   alone: { committed: 'commits alone', aborted: 'aborts alone' },
   diverged: 'branches differ',
@@ -73,7 +80,9 @@ export const chineseLabels: LabelWords = {
   timeout: (from) => `${from} 无响应`,
   unreached: (from) => `未到达 ${from}`,
   rejects: (message, code) => `拒绝 ${message}：${code}`,
-  fault: (action, point) => `${chineseFaults[action]}：${point}`,
+  faults: chineseFaults,
+  requests: { order: ['下单'], retry: ['用同一个幂等键重试', '重试'], 'look-up': ['查询'] },
+  knows: { timeout: '超时：成功还是失败？顾客无从分辨', success: '现在顾客知道了：成功', failure: '现在顾客知道了：失败' },
   takesOver: '接管',
   alone: { committed: '自行提交', aborted: '自行中止' },
   diverged: '分支不一致',
@@ -89,6 +98,7 @@ export function labelsOf({ entry }: StepRow, words: LabelWords): string[] {
   const suffix = entry.times > 1 ? words.times(entry.times) : '';
   const { step } = entry;
   if (step.kind === 'local') return [labelOf(step.event.what, words) + suffix];
+  if (step.message.from === customer) return [...(words.requests[step.message.text] ?? [step.message.text])];
   const message = words.code(step.message.text);
   const text = step.kind === 'received' && step.again ? words.again(message) : message;
   // On a short arrow, `done` replaces `prepare: done`.
@@ -115,7 +125,9 @@ function labelOf(what: What, words: LabelWords): string {
     case 'turned-away':
       return words.rejects(what.message, what.code);
     case 'fault':
-      return words.fault(what.action, what.point);
+      return words.faults[what.action];
+    case 'knows':
+      return words.knows[what.outcome];
     case 'took-over':
       return words.takesOver;
     case 'decided-alone':

@@ -39,7 +39,8 @@ export interface PlacedStep {
 export interface TimeNote {
   readonly y: number;
   readonly text: string;
-  readonly kind: 'pause' | 'axis';
+  /** `wait`: a pause in which the customer waits. */
+  readonly kind: 'pause' | 'wait' | 'axis';
 }
 
 export interface Layout {
@@ -143,7 +144,7 @@ export function layOutSteps(picture: Picture, sizes: Sizes, labelsOf: LabelsOf):
   const rowsY = picture.rows.map((row, index) => {
     const y = (index + 0.5) * sizes.rowHeight;
     if (row.kind === 'pause') {
-      notes.push({ y, text: `⋮ ${(row.us / 1e6).toFixed(1)} s`, kind: 'pause' });
+      notes.push({ y, text: `⋮ ${(row.us / 1e6).toFixed(1)} s`, kind: row.isCustomerWaiting ? 'wait' : 'pause' });
       return y;
     }
     const placed = placeStep(row, { y1: y, y2: y, lanesX, sizes, labels: labelsOf(row) });
@@ -170,6 +171,12 @@ export function placeStep({ number, lane, arrow, mark }: StepRow, place: StepPla
     return { number, y: y2, line: undefined, mark: mark && { x, name: mark }, label };
   }
   const line = { x1: lanesX[arrow.from] ?? 0, y1, x2: lanesX[arrow.to] ?? 0, y2, ending: arrow.ending };
+  if (arrow.ending === 'broken') {
+    // The arrow ends halfway to the next lane.
+    const x2 = x + Math.sign(line.x2 - x) * 0.6 * ((lanesX[1] ?? 0) - (lanesX[0] ?? 0));
+    const label = { ...beside(Math.max(x, x2), sizes, labels[0] ?? ''), y: y2 };
+    return { number, y: y2, line: { ...line, x2 }, mark: mark && { x, name: mark }, label };
+  }
   return { number, y: y2, line, mark: undefined, label: { ...onLine(line, sizes, labels), y: y2 } };
 }
 

@@ -43,6 +43,7 @@ const fields: { readonly [Kind in What['kind']]: FieldsOf<Kind> } = {
     slot: 'number',
     value: 'text',
   },
+  knows: { outcome: ['success', 'failure', 'timeout'] },
 };
 const kinds = Object.keys(fields) as readonly What['kind'][];
 

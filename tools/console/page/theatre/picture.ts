@@ -1,8 +1,9 @@
 import type { ProtocolEvent, What } from '#protocols/trace/protocol-event.js';
 import type { Message } from '#protocols/trace/causal-order.js';
+import { customer, outcomeOfCode } from '#protocols/trace/customer.js';
 import { laneOf, lanesOf } from '#protocols/trace/lanes.js';
 import { waitsOf } from '#protocols/trace/measure.js';
-import { timelineOf, type StepEntry } from '#protocols/trace/timeline.js';
+import { timelineOf, type PauseEntry, type StepEntry } from '#protocols/trace/timeline.js';
 
 /** A vertical line of the diagram: one process, or all instances of a participant. */
 export interface Lane {
@@ -21,8 +22,8 @@ export type MarkName =
   | 'takeover'
   | 'event';
 
-/** `leaves` and `arrives` are the two halves of a message that has a row at each end. */
-export type Ending = 'delivered' | 'lost' | 'leaves' | 'arrives';
+/** `leaves` and `arrives` are the two halves of a message that has a row at each end. `broken`: a fault has dropped it. */
+export type Ending = 'delivered' | 'lost' | 'broken' | 'leaves' | 'arrives';
 
 export interface Arrow {
   readonly from: number;
@@ -43,15 +44,12 @@ export interface StepRow {
   readonly mark: MarkName | undefined;
 }
 
-export interface PauseRow {
-  readonly kind: 'pause';
-  readonly us: number;
-}
+export type PauseRow = PauseEntry;
 
 export type Row = StepRow | PauseRow;
 
-/** `silent`: paused. `gone`: crashed. */
-export type LaneState = 'runs' | 'silent' | 'gone';
+/** `silent`: paused. `gone`: crashed. `unsure`: the customer, from a request that times out until the outcome is known. */
+export type LaneState = 'runs' | 'silent' | 'gone' | 'unsure';
 
 /** Part of a lane, from one row to another. */
 export interface LanePart {
@@ -105,7 +103,7 @@ export function pictureOf(
     lanes,
     rows,
     steps,
-    parts: partsOf(rows, lanes),
+    parts: [...partsOf(rows, lanes), ...unsurePart(rows)],
     bands: [...bandsOf(events, rows, find), ...localBand(rows)],
     startUs: steps[0]?.atUs ?? 0,
     endUs: steps.reduce((latest, { entry }) => Math.max(latest, entry.untilUs), 0),
@@ -129,7 +127,8 @@ function alone(process: string): Lane {
 
 /** The caller and the coordinators keep their own lanes: a takeover is between two of them. */
 function groupedLanes(events: readonly ProtocolEvent[]): Lane[] {
-  const [caller, ...others] = lanesOf(events);
+  const names = lanesOf(events);
+  const others = names.splice(names[0] === customer ? 2 : 1);
   const groups = new Map<string, string[]>();
   for (const name of others) {
     const title = name.startsWith('coordinator') ? name : name.replace(/-\d+$/, '');
@@ -139,7 +138,7 @@ function groupedLanes(events: readonly ProtocolEvent[]): Lane[] {
     const [only] = processes;
     return processes.length === 1 && only !== undefined ? alone(only) : { title, processes };
   });
-  return caller === undefined ? grouped : [alone(caller), ...grouped];
+  return [...names.map(alone), ...grouped];
 }
 
 function stepRow(entry: StepEntry, number: number, find: FindLane): StepRow | undefined {
@@ -147,9 +146,12 @@ function stepRow(entry: StepEntry, number: number, find: FindLane): StepRow | un
   const base = { kind: 'step', number, entry, atUs: step.atUs } as const;
   if (step.kind === 'local') {
     const lane = find(step.event.process);
-    return lane === undefined
-      ? undefined
-      : { ...base, lane, arrow: undefined, mark: markOf(step.event.what) };
+    if (lane === undefined) return undefined;
+    const mark = markOf(step.event.what);
+    const to = entry.lostTo === undefined ? undefined : find(entry.lostTo);
+    if (to === undefined || to === lane) return { ...base, lane, arrow: undefined, mark };
+    const ends = { from: step.event.process, to: entry.lostTo ?? '', sentAtUs: step.atUs, receivedAtUs: undefined };
+    return { ...base, lane, arrow: { from: lane, to, ending: 'broken', message: { ...ends, text: '' } }, mark };
   }
   const { message } = step;
   const [from, to] = [find(message.from), find(message.to)];
@@ -159,18 +161,17 @@ function stepRow(entry: StepEntry, number: number, find: FindLane): StepRow | un
   return { ...base, lane: to, arrow: { from, to, ending: endings[step.kind], message }, mark: undefined };
 }
 
-const undone = /^(refused|aborted|cancelled)/;
-
 function markOf(what: What): MarkName {
   switch (what.kind) {
     case 'logged':
       return what.forced ? 'forced-record' : 'record';
     case 'did':
-      return undone.test(what.state) ? 'failure' : 'success';
+      return outcomeOfCode(what.state) ?? 'event';
     case 'decided-alone':
-      return undone.test(what.decision) ? 'failure' : 'success';
+      return what.decision === 'committed' ? 'success' : 'failure';
     case 'ended':
-      return undone.test(what.outcome) ? 'failure' : 'success';
+      return outcomeOfCode(what.outcome) ?? 'event';
+    case 'knows':
     case 'no-response':
       return what.outcome;
     case 'turned-away':
@@ -209,6 +210,18 @@ function partsOf(rows: readonly Row[], lanes: readonly Lane[]): LanePart[] {
   return parts;
 }
 
+function unsurePart(rows: readonly Row[]): LanePart[] {
+  const [timeout, later] = rows.filter((row) => whatOf(row)?.kind === 'knows');
+  if (timeout === undefined) return [];
+  const isKnown = later?.kind === 'step' && later.mark !== 'timeout';
+  return [{ lane: 0, fromRow: 0, toRow: isKnown ? rows.indexOf(later) : rows.length - 1, state: 'unsure' }];
+}
+
+/** Undefined for a message or a pause. */
+export function whatOf(row: Row): What | undefined {
+  return row.kind === 'step' && row.entry.step.kind === 'local' ? row.entry.step.event.what : undefined;
+}
+
 function stateAfter({ entry: { step } }: StepRow): LaneState {
   if (step.kind !== 'local') return 'runs';
   const { what } = step.event;
@@ -241,11 +254,9 @@ function bandsOf(events: readonly ProtocolEvent[], rows: readonly Row[], find: F
 
 /** A local transaction keeps its locks from its first change to its end. */
 function localBand(rows: readonly Row[]): Band[] {
-  const events = rows.map((row) =>
-    row.kind === 'step' && row.entry.step.kind === 'local' ? row.entry.step.event.what : undefined,
-  );
-  const [first] = rows;
-  const [began] = events;
+  const events = rows.map(whatOf);
+  const start = events.findIndex((what) => what?.kind === 'began');
+  const [first, began] = [rows[start], events[start]];
   const fromRow = events.findIndex((what) => what?.kind === 'did');
   if (first?.kind !== 'step' || began?.kind !== 'began' || began.protocol !== 'local' || fromRow === -1)
     return [];

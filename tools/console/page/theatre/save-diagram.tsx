@@ -1,4 +1,5 @@
 import { render } from 'preact';
+import { timeoutOf } from '#protocols/trace/customer.js';
 import { Diagram, LaneNames } from './diagram.js';
 import { labelsOf } from './labels.js';
 import { layOutSteps } from './layout.js';
@@ -6,6 +7,7 @@ import { dateOf } from './order-figures.js';
 import { pictureOf } from './picture.js';
 import type { ShownOrder } from './shown-order.js';
 import { labelWords, protocols, texts } from './texts.js';
+import { tellTimeout } from './timeout-summary.js';
 
 const width = 1_280;
 const font = 15;
@@ -68,7 +70,10 @@ function SavedDiagram({ order }: { readonly order: ShownOrder }) {
   const layout = layOutSteps(picture, { width: inner, font, rowHeight }, (step) => labelsOf(step, words));
   const title = texts().diagram(protocols()[order.protocol ?? ''] ?? '');
   const props = { picture, layout, width: inner, font, rowHeight, step: undefined, title, near: everything };
-  const height = Math.ceil(layout.height) + namesHeight + captionHeight + 2 * margin;
+  const timeout = timeoutOf(order.events);
+  const truths = timeout === undefined ? [] : tellTimeout(timeout);
+  const bottom = Math.ceil(layout.height) + namesHeight + captionHeight;
+  const height = bottom + truths.length * rowHeight + 2 * margin;
   return (
     <svg xmlns="http://www.w3.org/2000/svg" width={width} height={height} viewBox={`0 0 ${width} ${height}`}>
       <title>{title}</title>
@@ -78,6 +83,9 @@ function SavedDiagram({ order }: { readonly order: ShownOrder }) {
         <g transform={`translate(0 ${namesHeight})`}>
           <Diagram {...props} />
         </g>
+        {truths.map((truth, line) => (
+          <text key={truth} class="truth" y={bottom + line * rowHeight} font-size={font}>{truth}</text>
+        ))}
         <text class="time caption" x={0} y={height - 2 * margin} font-size={font}>
           {title} · {texts().recorded(dateOf(order))} · {order.gid}
         </text>

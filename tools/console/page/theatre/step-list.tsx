@@ -4,7 +4,7 @@ import { DiagramMark } from './diagram-marks.js';
 import type { Picture, StepRow } from './picture.js';
 import { select, step } from './player.js';
 import { tellStep } from './tell.js';
-import { sentences } from './texts.js';
+import { sentences, texts } from './texts.js';
 
 interface StepListProps {
   readonly picture: Picture;
@@ -23,7 +23,7 @@ export function StepList({ picture, title, viewHeight }: StepListProps) {
         {picture.rows.map((row, index) =>
           row.kind === 'pause' ? (
             <li key={`pause ${index}`} class="pause muted">
-              ⋮ {duration(row.us / 1_000)}
+              ⋮ {duration(row.us / 1_000)} {row.isCustomerWaiting && texts().waits}
             </li>
           ) : (
             <ListedStep key={row.number} picture={picture} row={row} viewHeight={viewHeight} />
@@ -49,8 +49,8 @@ function ListedStep({ picture, row, viewHeight }: ListedStepProps) {
     <li ref={item} class={isLater ? 'later' : undefined}>
       <button type="button" aria-current={isCurrent ? 'step' : undefined} onClick={() => select(row.number)}>
         <svg width="1.3em" height="1.3em" viewBox="0 0 24 24" aria-hidden="true">
-          {row.arrow === undefined ? (
-            <DiagramMark name={row.mark ?? 'event'} x={12} y={12} font={24} />
+          {row.mark !== undefined ? (
+            <DiagramMark name={row.mark} x={12} y={12} font={24} />
           ) : (
             <path class="message" d="M3 12h13M12 6l7 6-7 6" />
           )}

@@ -2,7 +2,8 @@ import { assertNever } from '#protocols/assert.js';
 import { phases, type LogRecord, type Phase } from '#protocols/commit/messages.js';
 import type { ProtocolEvent, What } from '#protocols/trace/protocol-event.js';
 import type { Message } from '#protocols/trace/causal-order.js';
-import type { Picture, StepRow } from './picture.js';
+import { customer } from '#protocols/trace/customer.js';
+import { whatOf, type Picture, type StepRow } from './picture.js';
 import type { Moment, Sentences } from './words/words.js';
 
 /** State of the transaction before a step. */
@@ -31,12 +32,13 @@ function stateBefore({ rows, steps, bands }: Picture, step: StepRow): Before {
   const row = rows.indexOf(step);
   const earlier = steps.slice(0, step.number - 1);
   const decision = earlier.findLast(isDecision);
-  const isSent = earlier.some(({ number, arrow }) => number > (decision?.number ?? 0) && arrow !== undefined);
-  const [began] = steps;
-  const first = began?.entry.step.kind === 'local' ? began.entry.step.event.what : undefined;
+  const isSent = earlier.some(
+    ({ number, arrow }) =>
+      number > (decision?.number ?? 0) && arrow && ![arrow.message.from, arrow.message.to].includes(customer),
+  );
   return {
     isTcc: steps.some(({ arrow }) => arrow?.message.text === 'try'),
-    isLocal: first?.kind === 'began',
+    isLocal: steps.some((one) => whatOf(one)?.kind === 'began'),
     unsentDecision: decision === undefined || isSent ? undefined : recordOf(decision),
     held: bands.filter(({ fromRow, toRow = rows.length }) => fromRow <= row && toRow > row).length,
   };
@@ -78,6 +80,8 @@ function tellText(
   isTcc: boolean,
   words: Sentences,
 ): string {
+  if (from === customer) return words.customer.asks[text]?.(to) ?? words.other(from, to, text);
+  if (to === customer) return words.customer.response(from, text);
   if (text === 'execute') return words.execute(from, to);
   if (text === 'redo') return words.requests.redo(from, to);
   if (isPhase(text)) return words.requests[text === 'cancel' ? (isTcc ? 'release' : 'undo') : text](from, to);
@@ -134,6 +138,8 @@ function tellEvent({ process, what }: ProtocolEvent, before: Before, words: Sent
       return [words.crashed(process), ...waiting];
     case 'restarted':
       return [words.restarted(process)];
+    case 'knows':
+      return [words.customer.knows[what.outcome]];
     default:
       return assertNever(what);
   }

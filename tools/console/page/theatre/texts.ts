@@ -35,7 +35,10 @@ export const texts = translations(
   {
     diagram: (protocol: string) => `Messages of an order: ${protocol}`,
     introduction: (isLive: boolean) =>
-      `${isLive ? 'An order of this shop' : 'A recorded order'}: each line is a process, each arrow a message, and time runs down.`,
+      `${isLive ? 'An order of this shop' : 'A recorded order'}: each line is the customer or a process, each arrow a message, and time runs down.`,
+    customer: 'customer',
+    waits: 'the customer waits …',
+    failpoint: 'Failpoint:',
     allOrders: 'Other orders, and the legend',
     recorded: (date: string) => `recorded ${date}`,
     live: 'live',
@@ -76,7 +79,10 @@ export const texts = translations(
   {
     diagram: (protocol: string) => `一个订单的消息：${protocol}`,
     introduction: (isLive: boolean) =>
-      `${isLive ? '本商店的一个订单' : '一个录制的订单'}：每条竖线是一个进程，每个箭头是一条消息，时间向下流动。`,
+      `${isLive ? '本商店的一个订单' : '一个录制的订单'}：每条竖线是顾客或一个进程，每个箭头是一条消息，时间向下流动。`,
+    customer: '顾客',
+    waits: '顾客在等待……',
+    failpoint: '故障点：',
     allOrders: '其他订单和图例',
     recorded: (date: string) => `录制于 ${date}`,
     live: '实时',

@@ -1,5 +1,8 @@
+import { timeoutOf } from '#protocols/trace/customer.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { Link } from '../shell/link.js';
+import { orders as pageOrders } from '../shop/orders.js';
+import { texts as shopTexts } from '../shop/texts.js';
 import { Controls } from './controls.js';
 import { ExportButtons } from './export-buttons.js';
 import { OpenOrder, OrderFigures, Verdict } from './order-figures.js';
@@ -25,6 +28,7 @@ export function Theatre({ orders, isOpen }: TheatreProps) {
   const pictures = orders.map(({ events }) => knownPicture(events, isGrouped));
   const titles = orders.map(({ protocol = '' }) => texts().diagram(protocols()[protocol] ?? protocol));
   const isLive = orders.every(({ isRecorded }) => !isRecorded);
+  const retry = pageOrders.value.find(({ orderId }) => orderId === orders[0]?.gid)?.retry;
   return (
     <section class={isBeside ? 'theatre beside' : 'theatre'}>
       <h1 class="unseen">{titles.join('; ')}</h1>
@@ -34,9 +38,10 @@ export function Theatre({ orders, isOpen }: TheatreProps) {
       </header>
       <Stage pictures={pictures} titles={titles} isOpen={isOpen} />
       <div class="below">
-        <ToldSteps pictures={pictures} />
+        <ToldSteps pictures={pictures} timeouts={orders.map(({ events }) => timeoutOf(events))} />
         <Controls count={Math.max(0, ...pictures.map(({ steps }) => steps.length))} />
         <div class="outcomes">
+          {retry && (<button type="button" class="primary" onClick={retry}>{shopTexts().retry}</button>)}
           {orders.map((order) => (
             <OrderFigures key={order.gid} order={order} isBeside={isBeside} />
           ))}

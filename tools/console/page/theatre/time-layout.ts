@@ -65,10 +65,10 @@ export function layOutTime(
   };
 }
 
-/** Time until the outcome, which fills the view. A process can restart long after it. */
+/** Time until the outcome, or until the customer knows it, which fills the view. A process can restart long after it. */
 export function spanOf({ steps, startUs, endUs }: Picture): number {
   const outcome = steps.findLast(
-    ({ entry: { step } }) => step.kind === 'local' && step.event.what.kind === 'ended',
+    ({ entry: { step } }) => step.kind === 'local' && ['ended', 'knows'].includes(step.event.what.kind),
   );
   return ((outcome?.atUs ?? endUs) - startUs) * 1.04;
 }

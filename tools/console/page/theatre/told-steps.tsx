@@ -1,14 +1,22 @@
 import { useEffect } from 'preact/hooks';
+import type { Timeout } from '#protocols/trace/customer.js';
 import { parameter } from '../shell/address.js';
 import { duration } from '../shell/language.js';
 import { labelsOf } from './labels.js';
-import type { Picture, StepRow } from './picture.js';
+import { whatOf, type Picture, type StepRow } from './picture.js';
 import { select, step } from './player.js';
 import { tellStep } from './tell.js';
 import { labelWords, sentences, texts } from './texts.js';
+import { TimeoutSummary } from './timeout-summary.js';
+
+interface ToldStepsProps {
+  readonly pictures: readonly Picture[];
+  /** For each picture. */
+  readonly timeouts: readonly (Timeout | undefined)[];
+}
 
 /** The selected step of each order in plain words. Without one, the steps that decide the order. */
-export function ToldSteps({ pictures }: { readonly pictures: readonly Picture[] }) {
+export function ToldSteps({ pictures, timeouts }: ToldStepsProps) {
   const decision = parameter('step') === 'decision' ? pictures[0]?.steps.find(isDecision)?.number : undefined;
   useEffect(() => {
     if (decision !== undefined) select(decision);
@@ -16,7 +24,7 @@ export function ToldSteps({ pictures }: { readonly pictures: readonly Picture[] 
   return (
     <div class="told" aria-live="polite">
       {pictures.map((picture, index) => (
-        <ToldStep key={index} picture={picture} isAlone={pictures.length === 1} />
+        <ToldStep key={index} picture={picture} timeout={timeouts[index]} isAlone={pictures.length === 1} />
       ))}
     </div>
   );
@@ -24,23 +32,28 @@ export function ToldSteps({ pictures }: { readonly pictures: readonly Picture[] 
 
 interface ToldStepProps {
   readonly picture: Picture;
+  readonly timeout: Timeout | undefined;
   /** Two orders side by side leave less room. */
   readonly isAlone: boolean;
 }
 
-function ToldStep({ picture, isAlone }: ToldStepProps) {
+function ToldStep({ picture, timeout, isAlone }: ToldStepProps) {
   const { steps, lanes } = picture;
   if (steps.length === 0) return <p>{texts().none}</p>;
-  if (step.value === undefined) return <Summary picture={picture} isAlone={isAlone} />;
+  if (step.value === undefined) return <Summary picture={picture} timeout={timeout} isAlone={isAlone} />;
   const selected = steps[Math.min(step.value, steps.length) - 1];
   if (selected === undefined) return null;
   const names = lanes.flatMap(({ processes }) => processes);
+  const what = whatOf(selected);
   return (
     <p>
       <b class="position">
         {selected.number} / {steps.length}
       </b>{' '}
       {emphasise(tellStep(picture, selected, sentences()), names)}
+      {what?.kind === 'fault' && (
+<small class="failpoint muted">{texts().failpoint} <code>{what.point}</code></small>
+)}
     </p>
   );
 }
@@ -54,15 +67,15 @@ function emphasise(text: string, names: readonly string[]) {
 
 const maxTurns = 4;
 
-function Summary({ picture, isAlone }: ToldStepProps) {
+function Summary({ picture, timeout, isAlone }: ToldStepProps) {
   const { steps, startUs, endUs } = picture;
   const turns = steps.filter(isTurn).slice(0, maxTurns);
   return (
     <div>
-      <p>
+      {timeout ? <TimeoutSummary timeout={timeout} /> : (<p>
         {texts().overview(steps.length, duration((endUs - startUs) / 1_000))}
         {isAlone && sentences().space + texts().keys}
-      </p>
+      </p>)}
       {isAlone && (
         <p class="turns">
           {turns.map((turn) => (

@@ -16,6 +16,8 @@ const words: Readonly<Record<string, string>> = {
   cancelled: '已取消',
   committed: '已提交',
   aborted: '已中止',
+  rejected: '已拒绝',
+  unknown: '结果未知',
 };
 const known = new RegExp(`(?<![\\w-])(?:${Object.keys(words).join('|')})(?![\\w-])`, 'g');
 

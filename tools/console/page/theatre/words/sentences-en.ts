@@ -7,6 +7,19 @@ const vote = (from: string, to: string): string =>
 const commit = (from: string, to: string): string => `${from} sends its decision to ${to}: commit.`;
 
 export const english: Sentences = {
+  customer: {
+    asks: {
+      order: (to) => `The customer sends an order to ${to}, and waits.`,
+      retry: (to) => `The customer sends the order again, to ${to}. It has the same key, so it cannot be charged twice.`,
+      'look-up': (to) => `The customer asks ${to} what has become of the order.`,
+    },
+    response: (from, response) => `${from} responds to the customer with HTTP ${response.replace(' ', ': the outcome is ')}.`,
+    knows: {
+      timeout: 'This is a timeout: the order may have succeeded or failed, and the customer cannot tell which.',
+      success: 'Now the customer knows that the first order has succeeded. There is no second order.',
+      failure: 'Now the customer knows that the order has failed.',
+    },
+  },
   execute: (from, to) => `${from} sends the order to ${to}.`,
   outcome: (from, to, outcome) => `${from} reports the outcome to ${to}: ${outcome}.`,
   requests: {

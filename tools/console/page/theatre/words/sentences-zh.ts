@@ -7,6 +7,19 @@ const decisions: Readonly<Record<string, string | undefined>> = { commit: '提�
 const nameOf = (record: string): string => decisions[record] ?? inChinese(record);
 
 export const chinese: Sentences = {
+  customer: {
+    asks: {
+      order: (to) => `顾客把订单发给 ${to}，然后等待。`,
+      retry: (to) => `顾客把订单再次发给 ${to}。幂等键相同，所以不会重复扣款。`,
+      'look-up': (to) => `顾客向 ${to} 查询订单的结果。`,
+    },
+    response: (from, response) => `${from} 响应顾客：HTTP ${inChinese(response)}。`,
+    knows: {
+      timeout: '这就是超时：订单可能成功，也可能失败，顾客无从分辨。',
+      success: '现在顾客知道第一次的订单已经成功，没有产生第二个订单。',
+      failure: '现在顾客知道订单失败了。',
+    },
+  },
   execute: (from, to) => `${from} 把订单发给 ${to}。`,
   outcome: (from, to, outcome) => `${from} 向 ${to} 报告结果：${nameOf(outcome)}。`,
   requests: {

@@ -1,5 +1,6 @@
 import type { LogRecord, Phase } from '#protocols/commit/messages.js';
 import type { FaultAction } from '#protocols/commit/failpoints.js';
+import type { CallOutcome } from '#protocols/trace/protocol-event.js';
 
 type Decision = 'committed' | 'aborted';
 
@@ -8,6 +9,11 @@ export type Moment = 'before-log' | 'after-log' | 'before-send' | 'after-receive
 
 /** Sentences about the steps of a transaction, in one language. Names of processes are arguments. */
 export interface Sentences {
+  readonly customer: {
+    readonly asks: Readonly<Record<string, ((to: string) => string) | undefined>>;
+    readonly response: (from: string, response: string) => string;
+    readonly knows: Readonly<Record<CallOutcome, string>>;
+  };
   readonly execute: (from: string, to: string) => string;
   readonly outcome: (from: string, to: string, outcome: string) => string;
   /** `undo` and `release` are the two meanings of the phase `cancel`: in a saga, and in TCC. */

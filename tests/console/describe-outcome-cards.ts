@@ -43,6 +43,8 @@ export function describeOutcomeCards(console: () => ConsoleUnderTest, canTimeOut
       expect(await ordersOfVisitor(page, console().shop)).toEqual({ CONFIRMED: 2, REJECTED: 1 });
       await timeout.getByRole('link', { name: 'Messages' }).click();
       await page.getByText('An order of this shop').waitFor();
+      await page.getByText('now the customer knows: success').waitFor();
+      expect(await page.locator('.truths').innerText()).toMatch(/could not tell.*found it confirmed/s);
       expect(watched.problems).toEqual([]);
       await watched.close();
     },

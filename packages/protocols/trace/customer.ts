@@ -63,7 +63,7 @@ export function hasOutcome(what: What): boolean {
 export function outcomeOfCode(code: string): 'success' | 'failure' | undefined {
   const [name = ''] = code.split(' ');
   if (['refused', 'aborted', 'cancelled'].includes(name)) return 'failure';
-  const done = ['applied', 'prepared', 'pre-committed', 'committed', 'tried', 'held', 'reserved', 'confirmed'];
+  const done = ['applied', 'prepared', 'pre-committed', 'committed', 'tried', 'confirmed', 'redone'];
   return done.includes(name) ? 'success' : undefined;
 }
 

@@ -39,7 +39,9 @@ export function timelineOf(events: readonly ProtocolEvent[]): TimelineEntry[] {
     const actors = step.kind === 'local' ? [step.event.process] : [step.message.from, step.message.to];
     if (actors.includes(customer)) isCustomerWaiting = step.kind !== 'local' && step.message.from === customer;
     const marked = { ...entry, lostTo: receiverOfLostResponse(step, events) };
-    return us >= minPauseUs ? [pause, marked] : [marked];
+    // The time that the customer takes before asking again says nothing about the shop.
+    const isIdle = actors[0] === customer && isCustomerWaiting;
+    return us >= minPauseUs && !isIdle ? [pause, marked] : [marked];
   });
 }
 

@@ -24,9 +24,11 @@ interface LaneNamesProps extends Pick<DiagramProps, 'picture' | 'layout' | 'widt
 }
 
 export function LaneNames({ picture, layout, width, height, font }: LaneNamesProps) {
+  // The unit keeps its distance from the name of the first lane.
+  const unitX = Math.min(layout.timesX, (layout.lanesX[0] ?? 0) - 2.9 * font);
   return (
     <svg class="lane-names" width={width} height={round(height)} aria-hidden="true">
-      <text class="unit" x={round(layout.timesX)} y={round(height * 0.62)} font-size={font}>
+      <text class="unit" x={round(unitX)} y={round(height * 0.62)} font-size={font}>
         ms
       </text>
       {picture.lanes.map(({ title }, lane) => (

@@ -1,6 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
+import { timeoutOf } from '#protocols/trace/customer.js';
 import { unrest, type Unrest } from '#protocols/trace/unrest.js';
 import { OutcomeMark } from '../parts/outcome-mark.js';
 import { brokenOf, checkInvariants, type CheckedInvariants } from '../shell/invariants.js';
@@ -31,7 +32,8 @@ export function OrderFigures({ order, isBeside }: OrderFiguresProps) {
         <OutcomeMark outcome={outcome} /> <b>{t.result(protocols()[protocol] ?? protocol, words[outcome])}</b>
       </li>
       {order.isRecorded && <li>{t.recorded(dateOf(order))}</li>}
-      {order.waitedMs !== undefined ? (
+      {/* The summary of a timeout has both times. */}
+{timeoutOf(order.events) && !isBeside ? undefined : order.waitedMs !== undefined ? (
         <li>{t.waited(duration(order.waitedMs))}</li>
       ) : (
         outcomeAfterMs !== undefined && <li>{t.known(duration(outcomeAfterMs))}</li>

@@ -1,4 +1,5 @@
 import type { SynchronousMode } from '../choices.js';
+import type { Verb } from '../faults/disturbance.js';
 import type { MachineLoad, QuotaMethod } from '../machines.js';
 import type { Outcome } from './attempt-outcome.js';
 import type { Counts, LeaseState, NodeState } from './pulse.js';
@@ -76,6 +77,8 @@ export interface ActiveFault {
   readonly id: string;
   /** For example `crash at coordinator.decision.after-log`. */
   readonly what: string;
+  /** Absent for a fault at a failpoint, and for the lag of a replica. */
+  readonly verb?: Verb;
   readonly where: string;
   /** Absent for a drain, which has no end. */
   readonly leftMs?: number;

@@ -14,12 +14,13 @@ interface KnownFaults {
 }
 
 function toFault(one: ListedDisturbance): ActiveFault {
-  const { id, name, from, leftMs } = one;
+  const { id, name, verb, from, leftMs } = one;
   const group = one.with && [name, ...one.with];
   const where = group?.join(', ') ?? name;
   return {
     id,
     what: describeDisturbance(one),
+    verb,
     where,
     leftMs,
     ...(group && { group }),
@@ -47,6 +48,6 @@ export function listFaults({ faults, members, clusters, pauses, disturbances }: 
       })),
     ...pauses,
     ...disturbances.map(toFault),
-    ...drained.map(({ name }) => ({ id: `drain ${name}`, what: 'drain', where: name })),
+    ...drained.map(({ name }) => ({ id: `drain ${name}`, what: 'drain', verb: 'drain' as const, where: name })),
   ];
 }

@@ -31,6 +31,7 @@ export class OrderedPauses {
     return [...this.endsAtMs].map(([process, endsAtMs]) => ({
       id: `pause ${process}`,
       what: 'pause',
+      verb: 'pause',
       where: process,
       cannotHeal: true,
       leftMs: Math.round(endsAtMs - nowMs),

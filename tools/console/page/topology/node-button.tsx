@@ -46,7 +46,7 @@ export function NodeButton({ node, place }: NodeButtonProps) {
   const isNew = role !== undefined && takeovers.value.some((one) => one.name === name);
   // Nothing else shows these faults, since the process responds.
   const fault = faults.value.find(
-    ({ what, where }) => where === name && /^(slow|fail|delay|cut|clock)\b/.test(what),
+    ({ verb = '', where }) => where === name && ['slow', 'fail', 'delay', 'cut', 'clock'].includes(verb),
   );
   const text = isNew
     ? texts().newRoles[role]

@@ -1,3 +1,4 @@
+import { outcomeOfCode } from '#protocols/trace/customer.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import { pictureOf, type Picture, type StepRow } from '../theatre/picture.js';
 import type { DotOutcome } from './traffic-dots.js';
@@ -62,8 +63,9 @@ function describe({ arrow, entry, atUs }: StepRow): {
 }
 
 function outcomeOf({ arrow, mark }: StepRow): DotOutcome {
-  if (arrow?.ending === 'lost' || mark === 'timeout') return 'timeout';
-  const isRefused = /refused|aborted/.test(arrow?.message.text ?? '');
+  if (arrow?.ending === 'lost' || arrow?.ending === 'broken' || mark === 'timeout') return 'timeout';
+  // A response is its request and a code, such as `prepare: refused out-of-stock`.
+  const isRefused = outcomeOfCode(arrow?.message.text.split(': ')[1] ?? '') === 'failure';
   return isRefused || mark === 'failure' ? 'failure' : 'success';
 }
 

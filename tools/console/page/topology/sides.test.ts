@@ -24,12 +24,12 @@ test('overlapping partitions divide the sides further', () => {
 });
 
 test.each([
-  [{ what: 'partition', group: ['a', 'b'] }, 'a-c a-d b-c b-d'],
-  [{ what: 'cut from nginx, c', from: ['nginx', 'c'] }, 'nginx-a a-c'],
-  [{ what: 'cut' }, 'nginx-a a-b a-c a-d'],
-  [{ what: 'delay 200 ms from c', from: ['c'] }, ''],
+  [{ verb: 'partition', group: ['a', 'b'] }, 'a-c a-d b-c b-d'],
+  [{ verb: 'cut', from: ['nginx', 'c'] }, 'nginx-a a-c'],
+  [{ verb: 'cut' }, 'nginx-a a-b a-c a-d'],
+  [{ verb: 'delay', from: ['c'] }, ''],
 ])('the fault %j breaks the links "%s"', (fault, expected) => {
-  const faults = [{ id: '', where: 'a', ...fault }];
+  const faults = [{ id: '', what: 'cut, in any wording', where: 'a', ...fault }];
   const isBroken = findBrokenLinks(findSides(nodes, faults), faults);
   const names = nodes.map(({ name }) => name);
   const pairs = names.flatMap((one, index) => names.slice(index).map((other) => [one, other] as const));

@@ -15,7 +15,7 @@ export function findSides(
   return new Map(names.map((name) => [name, String.fromCodePoint(65 + keys.indexOf(keyOf(name)))]));
 }
 
-export const isCut = ({ what }: ActiveFault): boolean => /^cut\b/.test(what);
+export const isCut = ({ verb }: ActiveFault): boolean => verb === 'cut';
 
 /** Tells whether a partition or a cut has broken the link between two processes. */
 export type IsBroken = (one: string, other: string) => boolean;

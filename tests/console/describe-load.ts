@@ -27,6 +27,17 @@ export function describeLoad(underTest: () => ConsoleUnderTest): void {
     await control.balancing.change({ grpc: 'round-robin' });
   });
 
+  it("takes no visitor of the console for the user's tool", async () => {
+    const visitor = await underTest().openPage('/topology');
+    try {
+      for (let reads = 0; reads < 4; reads += 1) await visitor.page.waitForResponse('**/api/shop/products');
+      expect(await watched.page.getByLabel('Load', { exact: true }).inputValue()).toBe('hot-sku');
+      expect(await watched.page.locator('.periods tbody tr').count()).toBe(0);
+    } finally {
+      await visitor.close();
+    }
+  });
+
   it('finds the strategy that avoids a slow instance', async () => {
     await press('Slow');
     await press('Start load');

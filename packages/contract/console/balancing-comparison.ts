@@ -34,16 +34,20 @@ export function shareOf(
   return countHandled(spans, [instance]) / Math.max(1, countHandled(spans, all));
 }
 
+/** True if `strategy` is a hash, and no faulty instance has left the traffic. */
+export function isSplitByHash(strategy: string | undefined, { faults, balancing }: Conditions): boolean {
+  const isAbsent = faults.some(
+    ({ verb }) => verb === 'kill' || verb === 'drain' || (verb === 'fail' && balancing?.eject),
+  );
+  return (strategy === 'ip-hash' || strategy === 'consistent-hash') && !isAbsent;
+}
+
 /** True if a hash sent everything to one instance, as it does for a single client. The figures are then luck. */
 export function isOneClient(
   period: Figures & Pick<Period, 'conditions'>,
   instances: readonly BalancedInstance[],
 ): boolean {
-  const { strategy = '', faults, balancing } = period.conditions;
-  const isAbsent = faults.some(
-    ({ verb }) => verb === 'kill' || verb === 'drain' || (verb === 'fail' && balancing?.eject),
-  );
-  if (!strategy.endsWith('-hash') || isAbsent || instances.length < 2) return false;
+  if (!isSplitByHash(period.conditions.strategy, period.conditions) || instances.length < 2) return false;
   return instances.some((instance) => shareOf([period], instance, instances) > 0.98);
 }
 

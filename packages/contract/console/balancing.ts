@@ -87,17 +87,23 @@ export interface RankedSetting {
   readonly queued: number;
   readonly meanMs?: number | undefined;
   readonly p99Ms?: number | undefined;
-  /** `close`: a verdict needs more rounds of this setting. `oneClient`: its figures are luck, so it has no rank. */
-  readonly note?: 'best' | 'close' | 'oneClient' | undefined;
+  /**
+   * `close`: a verdict needs more rounds of this setting. `oneClient`, `lucky` and `unlucky` have no rank: a hash cannot
+   * see load, so chance has given the faulty instance less or more than its share.
+   */
+  readonly note?: 'best' | 'close' | 'oneClient' | 'lucky' | 'unlucky' | undefined;
 }
 
 /** The settings that were measured under the latest load and faults, the best first. */
 export interface Ranking {
-  /** `open`: fewer than two settings were measured. `overloaded`: the shop is slow or fails without a fault. */
-  readonly verdict: 'open' | 'winner' | 'tie' | 'noise' | 'overloaded';
+  /**
+   * `open`: fewer than two settings have a rank. `overloaded`: the shop is slow or fails without a fault.
+   * `underloaded`: too few requests are in flight for a queue.
+   */
+  readonly verdict: 'open' | 'winner' | 'tie' | 'noise' | 'overloaded' | 'underloaded';
   readonly slowLimitMs: number;
   readonly settings: readonly RankedSetting[];
-  /** The verdict and its reason. Absent while the verdict is `open`. */
+  /** The verdict and its reason. Absent while the verdict is `open`, unless luck is the reason. */
   readonly sentence?: { readonly en: string; readonly zh: string };
 }
 

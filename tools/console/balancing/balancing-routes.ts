@@ -11,6 +11,7 @@ import type { Runs } from '../runs/runs.js';
 import { changeSchema, Controls, type ControlParts } from './controls.js';
 import { toExperimentFile } from './experiment-file.js';
 import { History } from './history.js';
+import { OwnRequests } from './own-requests.js';
 import { Recorder } from './recorder.js';
 import { Tour } from './tour.js';
 
@@ -26,7 +27,10 @@ const streams = ['/api/live', '/api/balancing/live'];
 export function serveBalancing(app: FastifyInstance, parts: BalancingParts): Controls {
   const { shop, hub, observer, runs, launcher, logger } = parts;
   const controls = new Controls(parts);
-  const recorder = new Recorder(shop, hub, controls);
+  const ownRequests = new OwnRequests();
+  const stopCounting = ownRequests.listen();
+  app.addHook('onClose', async () => stopCounting());
+  const recorder = new Recorder(shop, hub, controls, ownRequests);
   observer.onReading = (reading) => recorder.record(reading);
   app.addHook('onClose', () => controls.restore());
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { historyLimits, type Conditions, type Period, type Sample } from '#contract/console/balancing.js';
+import { historyLimits, type Conditions, type Period, type Ranking, type Sample } from '#contract/console/balancing.js';
 import { sumOf } from '#contract/console/latencies.js';
 import { addTallies, emptyTally, figuresOf, type Tally } from './tally.js';
 
@@ -43,6 +43,8 @@ export class History {
   samples: readonly Sample[] = [];
   periods: readonly Period[] = [];
   rounds: readonly Round[] = [];
+  /** The result of the latest tour, unless it asks for more rounds. */
+  finished: Ranking | undefined;
   clockMs = 0;
   private open: OpenPeriod | undefined;
   private idleMs = 0;

@@ -9,6 +9,8 @@ const en = {
   overloaded:
     'No winner: the shop is slow or fails even without a fault. Lower the rate, or stop other programs.',
   tie: 'No winner: these settings cope equally well, or equally badly.',
+  underloaded: 'Cannot tell: the load is too light to form a queue at the slow instance. Raise the rate.',
+  luck: (names: string) => `${names} cannot see load: the low share was luck.`,
   noise: (names: string) => `Cannot tell: the differences may be noise. Measure ${names} for longer.`,
   repeated:
     'Cannot tell: the shop was overloaded, so nginx answered by itself. Stop other load, and try again.',
@@ -28,6 +30,8 @@ const zh: typeof en = {
   weight: '权重',
   overloaded: '没有胜者：没有故障时商店也很慢或出错。请降低速率，或关闭其他程序。',
   tie: '没有胜者：这些设置的表现没有明显差别。',
+  underloaded: '无法判断：负载太低，变慢的实例前没有形成排队。请提高速率。',
+  luck: (names) => `${names} 看不到负载，占比低只是运气。`,
   noise: (names) => `无法判断：差异可能只是噪声。请延长 ${names} 的测量时间。`,
   repeated: '无法判断：商店过载，nginx 自行返回了页面。请停止其他负载后重试。',
   wins: (names, count) => `${names} 胜出：${count > 1 ? '它们' : '它'}`,
@@ -43,13 +47,18 @@ const zh: typeof en = {
 /** Adds the sentence that says why the winners win, or why no setting wins. */
 export function withSentence(ranking: Ranking): Ranking {
   const { verdict, settings } = ranking;
-  if (verdict === 'open') return ranking;
+  const lucky = settings.filter(
+    ({ note, faultyShare, conditions }) =>
+      note === 'lucky' || (note === 'oneClient' && conditions.faults.length > 0 && faultyShare < 0.5),
+  );
+  if (verdict === 'open' && lucky.length === 0) return ranking;
   const all = settings.map(({ conditions }) => conditions);
   const noted = settings.filter(({ note }) => note === 'best' || note === 'close');
   const losers = settings.filter(({ note }) => note === undefined);
   // The default strategy is the most familiar rival.
   const rival = losers.find(({ conditions }) => isDefault(conditions)) ?? losers.at(-1);
-  const write = (t: typeof en, join: (names: string[]) => string): string => {
+  const writeVerdict = (t: typeof en, join: (names: string[]) => string): string => {
+    if (verdict === 'open') return '';
     const nameOf = ({ conditions }: RankedSetting): string => nameSetting(conditions, all, t);
     // The order of equal winners must not change with each round.
     const names = join(noted.map(nameOf).sort());
@@ -62,6 +71,11 @@ export function withSentence(ranking: Ranking): Ranking {
     const own = percent(Math.max(...noted.map(({ faultyShare }) => faultyShare)));
     const against = t.against(own, percent(rival.faultyShare), nameOf(rival));
     return [t.wins(names, noted.length), t === en ? ' ' : '', why, ' ', against].join('');
+  };
+  const write = (t: typeof en, join: (names: string[]) => string): string => {
+    const names = lucky.map(({ conditions }) => nameSetting(conditions, all, t)).sort();
+    const parts = [writeVerdict(t, join), names.length > 0 && t.luck(join(names))];
+    return parts.filter(Boolean).join(t === en ? ' ' : '');
   };
   const sentence = {
     en: write(en, (names) => new Intl.ListFormat('en').format(names)),

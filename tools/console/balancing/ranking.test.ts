@@ -44,8 +44,11 @@ test.each([
     'winner',
     ['random-two'],
   ],
-  ['a close loser needs three rounds', [times(2, 'ip-hash', 25), randomTwo], 'noise', ['ip-hash']],
-  ['three rounds decide a close case', [times(3, 'ip-hash', 25), randomTwo], 'winner', ['random-two']],
+  ['a close loser needs three rounds', [times(2, 'least-conn', 25), randomTwo], 'noise', ['least-conn']],
+  ['three rounds decide a close case', [times(3, 'least-conn', 25), randomTwo], 'winner', ['random-two']],
+  ['a lucky hash shares no star', [times(3, 'ip-hash', 9), randomTwo], 'winner', ['random-two']],
+  ['a lucky hash wins nothing alone', [times(3, 'consistent-hash', 9)], 'open', []],
+  ['an unlucky hash makes no winner', [roundRobin, times(3, 'ip-hash', 90)], 'open', []],
   ['noise makes no loser', [times(3, 'least-conn', 45, { slow: 98 }), randomTwo], 'noise', ['least-conn']],
   ['noise makes no winner', [times(3, 'round-robin', 50, { slow: 95 }), times(2, 'weighted', 50)], 'tie', []],
   [
@@ -73,6 +76,25 @@ test.each([
     .filter(({ note }) => note === 'best' || note === 'close')
     .map(({ conditions }) => conditions.strategy);
   expect([ranking.verdict, names]).toEqual([verdict, noted]);
+});
+
+test('the sentence calls a lucky split luck', () => {
+  const { settings, sentence } = rankAll(roundRobin, times(2, 'ip-hash', 30), round('consistent-hash', 70), randomTwo);
+  expect(settings.map(({ note }) => note)).toEqual(['best', undefined, 'lucky', 'unlucky']);
+  expect(sentence.en).toMatch(/^random-two wins.* ip-hash cannot see load: the low share was luck\.$/);
+  expect(sentence.zh).toContain('运气');
+});
+
+test('a hash is luck only in the layer that chooses the slow instance', () => {
+  const notesOf = (...args) => rankAll(times(2, ...args)).settings.map(({ note }) => note);
+  expect(notesOf('round-robin', 20, { scenario: 'order', grpc: 'consistent-hash' })).toEqual(['lucky']);
+  expect(notesOf('ip-hash', 20, { scenario: 'order', grpc: 'ewma' })).toEqual([undefined]);
+  expect(notesOf('consistent-hash', 20, { weights: { b: 25 } })).toEqual([undefined]);
+});
+
+test('too little load is no tie', () => {
+  const light = [roundRobin, round('least-conn', 48)].map((one) => ({ ...one, tally: { ...one.tally, durationMs: 33_000 } }));
+  expect(rankAll(light)).toMatchObject({ verdict: 'underloaded', sentence: { en: expect.stringMatching(/^Cannot tell/) } });
 });
 
 test('fast failures do not win against slow responses', () => {

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { countHandled, isOneClient, shareOf } from '#contract/console/balancing-comparison.js';
+import { countHandled, isOneClient, isSplitByHash, shareOf } from '#contract/console/balancing-comparison.js';
 import type { BalancedInstance, Conditions, RankedSetting, Ranking } from '#contract/console/balancing.js';
 import { countSlow, slowLimitMs, sumOf } from '#contract/console/latencies.js';
+import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { Round } from './history.js';
 import { figuresOf } from './tally.js';
 
@@ -15,6 +16,8 @@ const maxCallsPerOrder = 3;
 export const minRounds = { winner: 2, closeLoser: 3 } as const;
 /** A round does not count if nginx has answered a larger share of its requests by itself. */
 const maxRepeatedShare = 0.05;
+/** With fewer requests in flight, a slow instance has no queue that a strategy could see. */
+const minInFlight = 2;
 const slowLimitsMs = [25, 50, slowLimitMs, 200] as const;
 
 /** A share of slow or failed requests, and the requests of all rounds of its setting. */
@@ -67,10 +70,14 @@ export function rank(
     baseline.length > 0 &&
     baseline.every((round) => !isBalanced(round) || badShareOf(round, limitMs) > maxUnexplainedShare);
   const { verdict, note, noted } = isOverloaded ? overloaded : judge(ranked);
+  const isUnderloaded =
+    verdict === 'tie' &&
+    current.faults.some(({ verb }) => verb === 'slow') &&
+    roundsUnder(current.faults).every(({ tally }) => tally.latencies.sumMs < minInFlight * tally.durationMs);
   const settings = [...ranked, ...candidates.filter((candidate) => !ranked.includes(candidate))].map(
     (candidate) => (noted.includes(candidate) ? { ...candidate.setting, note } : candidate.setting),
   );
-  return { verdict, slowLimitMs: limitMs, settings };
+  return { verdict: isUnderloaded ? 'underloaded' : verdict, slowLimitMs: limitMs, settings };
 }
 
 interface Judgement extends Pick<Ranking, 'verdict'>, Pick<RankedSetting, 'note'> {
@@ -144,6 +151,10 @@ function toCandidate(
   // Another tool's orders show in the calls between the services.
   const hasCalls = countHandled([typical], instances) > 2 * typical.requests;
   const calls = conditions.load?.scenario === 'order' || hasCalls ? maxCallsPerOrder : 1;
+  // nginx chooses only the instance that takes an order. The other instances get their part over gRPC.
+  const isBehindOrder = calls > 1 && faulty.some(({ service }) => service !== 'order');
+  const isHashed = isSplitByHash(isBehindOrder ? conditions.balancing?.grpc : conditions.strategy, conditions);
+  const luck = isHashed ? luckOf(faultyShare, conditions, faulty, instances) : undefined;
   const setting: RankedSetting = {
     conditions,
     rounds: counted.length,
@@ -153,12 +164,27 @@ function toCandidate(
     queued,
     meanMs,
     p99Ms,
-    note: isOneClient(typical, peersOf(faulty[0]?.service)) ? 'oneClient' : undefined,
+    note: isOneClient(typical, peersOf(faulty[0]?.service)) ? 'oneClient' : luck,
   };
   const hasCalmRound =
     counted.length > 0 &&
     measured.some((round) => round.share <= calls * round.faultyShare + maxUnexplainedShare);
   return { setting, typical: { share, requests }, bestCase: { share: bestShare, requests }, hasCalmRound };
+}
+
+/** Compares the traffic that a hash gave the faulty instances with the share that their weights give them. */
+function luckOf(
+  faultyShare: number,
+  { balancing }: Conditions,
+  faulty: readonly BalancedInstance[],
+  instances: readonly BalancedInstance[],
+): 'lucky' | 'unlucky' | undefined {
+  const weightOf = ({ name }: BalancedInstance): number => balancing?.weights[name] ?? fullWeight;
+  const fairShares = faulty.map(
+    (one) => weightOf(one) / sumOf(instances.filter(({ service }) => service === one.service).map(weightOf)),
+  );
+  const excess = faultyShare - Math.min(1, sumOf(fairShares));
+  return Math.abs(excess) <= clear.share ? undefined : excess < 0 ? 'lucky' : 'unlucky';
 }
 
 /** Returns a limit well above the latency without a fault, and below the delay of a slow instance if possible. */

@@ -16,9 +16,10 @@ import type { ShopReading } from '../live/shop-observer.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import type { Controls } from './controls.js';
 import { History } from './history.js';
+import type { OwnRequests } from './own-requests.js';
 import { withSentence } from './ranking-texts.js';
 import { rank } from './ranking.js';
-import { addTallies, emptyTally, tallyOf } from './tally.js';
+import { addTallies, emptyTally, figuresOf, tallyOf } from './tally.js';
 import type { Tour } from './tour.js';
 
 /** The instances report the console's last requests within this time. They must not look like the user's own load. */
@@ -45,6 +46,7 @@ export class Recorder {
     private readonly shop: RunningShop,
     private readonly hub: LiveHub,
     private readonly controls: Controls,
+    private readonly ownRequests: OwnRequests,
   ) {
     this.setting = new RepeatedRead(() => shop.control.balancing.read(), 0);
     this.strategyInForce = new RepeatedRead(() => strategyOf(shop.frontDoor.url), 0);
@@ -69,15 +71,19 @@ export class Recorder {
 
   /** Ranks the settings under the load and the faults of the latest period. */
   rank(): Ranking {
-    const { rounds, periods } = this.history;
+    const { rounds, periods, finished } = this.history;
     const current = periods.at(-1)?.conditions;
     if (current === undefined) return { verdict: 'open', slowLimitMs, settings: [] };
+    // A tour's result stands until a new setting, load or fault is measured.
+    if (finished?.settings.some(({ conditions }) => isDeepStrictEqual(conditions, current))) return finished;
     return withSentence(rank(rounds, current, this.instances));
   }
 
   /** Returns the ranking of the latest load and faults under which a setting has won. */
   rankLatestWinner(): Ranking | undefined {
     const { rounds, periods } = this.history;
+    const shown = this.rank();
+    if (shown.verdict === 'winner') return shown;
     return periods
       .map(({ conditions }) => rank(rounds, conditions, this.instances))
       .findLast(({ verdict }) => verdict === 'winner');
@@ -95,8 +101,10 @@ export class Recorder {
     const strategy = balancing?.frontDoor ?? inForce;
     const conditions = { stage, load: controls.sender?.load, strategy, balancing, faults: faultsOf(reading) };
     const processes = reading.processes.filter(({ service }) => servesRequests(service));
+    const reported = processes.map(tallyOf).reduce(addTallies, emptyTally);
+    const isOwn = this.ownRequests.explain(figuresOf(reported).requests) && controls.sender === undefined;
     // The console's own customers also see the time before an instance, and the errors of nginx.
-    const tally = { ...processes.map(tallyOf).reduce(addTallies, emptyTally), ...controls.sender?.take() };
+    const tally = isOwn ? emptyTally : { ...reported, ...controls.sender?.take() };
     this.instances = processes.map((process) => describeInstance(process, reading));
     const faulty = this.instances.filter(({ name }) =>
       conditions.faults.some((fault) => fault.name === name),
@@ -145,9 +153,9 @@ function withChosenWeights(balancing: Balancing): Balancing {
 
 /** A process counts as killed for as long as it is down, whatever has ended it. */
 function faultsOf({ faults, disturbances, processes }: ShopReading): ObservedFault[] {
-  const injected = faults.map(({ id, what, where }): ObservedFault => {
+  const injected = faults.map(({ id, what, where, verb }): ObservedFault => {
     const listed = disturbances.find((disturbance) => disturbance.id === id);
-    if (listed === undefined) return { name: where, what, ...(what === 'drain' && { verb: what }) };
+    if (listed === undefined) return { name: where, what, ...(verb === 'drain' && { verb }) };
     const { id: _id, leftMs: _leftMs, ...fields } = listed;
     return { ...fields, what };
   });

@@ -40,6 +40,7 @@ export class Tour {
     const { controls, history, rank } = this.parts;
     try {
       history.rounds = [];
+      history.finished = undefined;
       const suspended = await controls.suspendFaults();
       const { load, balancing, faults } = (await this.warmUp()).conditions;
       if (rank().verdict === 'overloaded') return;
@@ -51,7 +52,9 @@ export class Tour {
       for (const [index, strategy] of strategies.entries())
         await this.measure({ phase: 'measure', step: index + 1, strategy });
       await this.repeatCloseCases();
-      const best = rank().settings.find(({ note }) => note === 'best')?.conditions.balancing;
+      const ranking = rank();
+      if (ranking.verdict !== 'noise') history.finished = ranking;
+      const best = ranking.settings.find(({ note }) => note === 'best')?.conditions.balancing;
       await this.choose((best ?? balancing)?.[this.layer]);
     } finally {
       await controls.resumeFaults().finally(() => (this.progress = undefined));

@@ -9,6 +9,7 @@ import {
 } from '#contract/console/exported.js';
 import type { EvolveStepView } from '#contract/evolve.js';
 import { useElapsedMs } from '../parts/recording.js';
+import { useCue } from '../present/use-cue.js';
 import cap from '../recorded/cap.json' with { type: 'json' };
 import evolve from '../recorded/evolve.json' with { type: 'json' };
 import { parameter, path, setParameters } from '../shell/address.js';
@@ -25,7 +26,6 @@ import { chosenRun, exportedData, findRecordedOrder, shopRecording, splitBrain }
 import { loadRecording } from './recorded-load.js';
 import { replaySales } from './replay-sales.js';
 
-export { RecordedLoad } from './recorded-load.js';
 export { RecordingCaption, RecordingChoice } from './topology-parts.js';
 
 const texts = translations(
@@ -110,6 +110,11 @@ export function RecordedCheckout(): JSX.Element {
   useEffect(() => {
     if (isUnknown) choose('confirmed');
   }, [isUnknown]);
+  const buy = (): void => {
+    placeOrder({ ...order, isRetriedByHand: parameter('retry') === 'manual' });
+    setParameters({ press: undefined });
+  };
+  useCue(parameter('press') === 'buy' && name !== undefined && buy);
   return (
     <>
       <label>
@@ -126,7 +131,7 @@ export function RecordedCheckout(): JSX.Element {
         type="button"
         class="primary"
         disabled={name === undefined}
-        onClick={() => placeOrder({ ...order, isRetriedByHand: parameter('retry') === 'manual' })}
+        onClick={buy}
       >
         {shopTexts().buy(money(totalMinor.value))}
       </button>
@@ -148,7 +153,9 @@ interface RecordedSalesProps {
 
 export function RecordedSales({ stage, step }: RecordedSalesProps): JSX.Element {
   const seconds = step === undefined ? 0 : Math.ceil((durationOf(step) + betweenStepsMs) / 1_000);
-  const atSeconds = Math.floor(useElapsedMs(step !== undefined, seconds * 1_000) / 1_000);
+  const elapsedMs = useElapsedMs(step !== undefined, seconds * 1_000);
+  // A remote control can skip to the end of the step.
+  const atSeconds = step?.phases.every(({ state }) => state === 'done') ? seconds : Math.floor(elapsedMs / 1_000);
   const [before, after] = step === undefined ? [] : shopRecording.sales.slice(step.from - 1);
   const sales =
     before && after ? replaySales(before, after, seconds, atSeconds) : shopRecording.sales[stage - 1];

@@ -3,7 +3,9 @@ import { useEffect, useState } from 'preact/hooks';
 import type { BalancingUpdate } from '#contract/console/balancing.js';
 import { joinUpdate } from '#contract/console/balancing-comparison.js';
 import { liveView } from '../load/store.js';
+import { RecordingButton, RecordingMark } from '../parts/recording.js';
 import recorded from '../recorded/balancing.json' with { type: 'json' };
+import { isExported } from '../shell/exported.js';
 import { translations } from '../shell/language.js';
 
 export const loadRecording = recorded as unknown as { recordedAt: string; updates: BalancingUpdate[] };
@@ -25,8 +27,11 @@ export function RecordedLoad(): JSX.Element {
     return () => clearTimeout(timer);
   }, [played]);
   return (
+    <div class="load-actions">
+    {!isExported && <RecordingMark recordedAt={loadRecording.recordedAt} reason="asked" />}
     <button type="button" class="primary" onClick={() => setPlayed(hasEnded ? 1 : updates.length)}>
       {hasEnded ? texts().replay : texts().skip}
     </button>
+{!isExported && <RecordingButton />}</div>
   );
 }

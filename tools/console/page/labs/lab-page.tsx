@@ -4,8 +4,9 @@ import type { RunState } from '#contract/console/runs.js';
 import { RecordingButton, RecordingMark } from '../parts/recording.js';
 import { StrategiesLink } from '../parts/strategies-link.js';
 import { EarlierRuns } from '../runs/earlier-runs.js';
-import { RunControls } from '../runs/run-controls.js';
+import { reasonAgainst, RunControls } from '../runs/run-controls.js';
 import { latestRunOf, runOf } from '../runs/run-store.js';
+import { activeRun } from '../shell/live.js';
 import { LabHeader } from './lab-header.js';
 import type { LabView } from './lab-view.js';
 import { viewOf } from './lab-views.js';
@@ -26,7 +27,7 @@ export function LabPage({ kind }: { readonly kind: RunKind }) {
     <div class="lab">
       <LabHeader {...t} />
       <RunControls kind={kind} names={t}>
-        {hasRecording(kind.id) && <RecordingButton />}
+        {hasRecording(kind.id) && <RecordingButton isFirst={!activeRun.value && reasonAgainst(kind) !== undefined} />}
         {['balancing', 'load'].includes(kind.id) && <StrategiesLink />}
       </RunControls>
       {recorded !== undefined && !isExported && (

@@ -3,9 +3,8 @@ import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import type { LiveLoad } from '#contract/console/balancing.js';
 import { clientStrategies, frontDoorStrategies } from '#protocols/balancing/strategy.js';
-import { change, isLocked, pendingCalls, pendingLoad, problem, save, stop, type ViewProps } from './store.js';
+import { change, isLocked, isReplayed, pendingCalls, pendingLoad, problem, save, stop, type ViewProps } from './store.js';
 import { texts } from './texts.js';
-import { isExported } from '../shell/exported.js';
 
 const rates = [10, 20, 50, 100, 200, 500, 1_000];
 const defaultRates = { 'hot-sku': 100, order: 20 } as const;
@@ -60,7 +59,7 @@ export function LoadControls({ view: { conditions, control, periods, hasTraffic 
   const scenarios = ['hot-sku', 'order', ...(isSending ? (['foreign'] as const) : [])] as const;
   const isChanged = control !== 'untouched' && control !== 'restored';
   return (
-    <fieldset disabled={isLocked.value}>
+    <fieldset>
       <Choice
         label={t.load}
         value={isForeign ? 'foreign' : load.scenario}
@@ -81,7 +80,7 @@ export function LoadControls({ view: { conditions, control, periods, hasTraffic 
       {!isSending && (
         <button
           type="button"
-          class="primary"
+          class={conditions.balancing && 'primary'}
           disabled={pendingCalls.value > 0}
           onClick={() => change({ load })}
         >
@@ -110,7 +109,7 @@ export function StrategyControls({ view: { conditions, hasTraffic, tour } }: Vie
   const tryAll = (): void =>
     change({ tour: true, ...(!hasTraffic && { load: conditions.load ?? plannedLoad.value }) });
   return (
-    <fieldset disabled={isLocked.value || balancing === undefined} inert={isExported}>
+    <fieldset disabled={isLocked.value || balancing === undefined} inert={isReplayed.value}>
       <b>nginx</b>
       <div class="joined">
         {frontDoorStrategies.map((name) => (
@@ -125,7 +124,7 @@ export function StrategyControls({ view: { conditions, hasTraffic, tour } }: Vie
           </button>
         ))}
       </div>
-      {!isExported && (
+      {!isReplayed.value && (
         <button
           type="button"
           class="try-all"

@@ -1,8 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { BalancingUpdate, TourProgress } from '#contract/console/balancing.js';
+import { sumOf } from '#contract/console/latencies.js';
 import { Command } from '../parts/command.js';
-import { RecordedLoad } from '../shell/exported-parts.js';
+import { lazy } from '../parts/lazy.js';
+import { RecordingButton } from '../parts/recording.js';
 import { language } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { shop } from '../shell/live.js';
@@ -14,6 +16,7 @@ import { Picture } from './picture.js';
 import { RankingChart } from './ranking-chart.js';
 import {
   isLocked,
+  isReplayed,
   liveView,
   pendingCalls,
   pendingLoad,
@@ -21,9 +24,13 @@ import {
   savedFile,
   shownInstances,
   useUpdates,
+  type ViewProps,
 } from './store.js';
 import { texts } from './texts.js';
-import { isExported } from '../shell/exported.js';
+
+const RecordedLoad = lazy(async () => (await import('../exported/recorded-load.js')).RecordedLoad);
+/** Below this rate, a round of the ranking takes 20 s or more. */
+const minRequestsPerSecond = 3;
 
 export function Screen(): JSX.Element {
   const t = texts();
@@ -36,7 +43,7 @@ export function Screen(): JSX.Element {
     <div class="live-load">
       <header>
         <h1>{t.heading}</h1>
-        {isExported ? <RecordedLoad /> : view && <LoadControls view={view} />}
+        {isReplayed.value ? <RecordedLoad /> : view && <Actions view={view} />}
       </header>
       {view === undefined ? (
         <p class="muted">{t.waiting}</p>
@@ -61,7 +68,7 @@ export function Screen(): JSX.Element {
           ) : (
             <PeriodsTable view={view} />
           )}
-          {!isExported && (
+          {!isReplayed.value && (
             <footer class="muted">
               <span>{listLimits(view).join(' ') || t.leaving}</span>
               <Link to="/labs/load">{t.scheduled}</Link>
@@ -69,6 +76,16 @@ export function Screen(): JSX.Element {
           )}
         </>
       )}
+    </div>
+  );
+}
+
+/** A visitor cannot compare strategies, and before stage 10 an operator can only send load. */
+function Actions({ view }: ViewProps): JSX.Element {
+  return (
+    <div class="load-actions">
+      {(isLocked.value || view.conditions.balancing === undefined) && <RecordingButton isFirst />}
+      {!isLocked.value && <LoadControls view={view} />}
     </div>
   );
 }
@@ -95,7 +112,7 @@ function advise(view: BalancingUpdate): ComponentChildren {
     );
   if (tour) return describeTour(tour);
   const result = ranking?.sentence?.[language.value];
-  if (isExported) return result ?? t.waiting;
+  if (isReplayed.value) return result ?? t.waiting;
   if (isLocked.value) return result ?? t.visitor;
   if (pendingLoad.value?.scenario === 'order' && load?.scenario !== 'order') return t.openingAccounts;
   if (pendingCalls.value > 0) return t.waiting;
@@ -115,6 +132,7 @@ function advise(view: BalancingUpdate): ComponentChildren {
         {t.single} <code>/api/products/MUG-BLU-1</code>
       </>
     );
+  if (hasTraffic && !load && isTooLight(view)) return t.tooLight;
   if (hasTwoLoads(view)) return t.twoLoads;
   if (ranking?.verdict === 'overloaded' || ranking?.verdict === 'winner') return restored + result;
   if (!load && faults.some(({ verb }) => verb === 'kill')) return t.unseenLosses;
@@ -132,6 +150,12 @@ function describeTour({ phase, step, strategy }: TourProgress): JSX.Element {
       {phase === 'measure' && <span class="muted"> {explanations[strategy ?? '']}</span>}
     </>
   );
+}
+
+function isTooLight({ samples }: BalancingUpdate): boolean {
+  const recent = samples.slice(-10);
+  const seconds = sumOf(recent.map(({ durationMs }) => durationMs)) / 1_000;
+  return sumOf(recent.map(({ requests }) => requests)) < minRequestsPerSecond * seconds;
 }
 
 /** True if the instances steadily handle more than the console's reads. */

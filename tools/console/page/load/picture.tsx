@@ -4,9 +4,8 @@ import { fullWeight } from '#protocols/balancing/strategy.js';
 import { setParameters } from '../shell/address.js';
 import { shareOf } from '#contract/console/balancing-comparison.js';
 import { Choice } from './controls.js';
-import { change, isLocked, shownInstances, type ViewProps } from './store.js';
+import { change, isLocked, isReplayed, shownInstances, type ViewProps } from './store.js';
 import { describeChange, latency, percent, texts } from './texts.js';
-import { isExported } from '../shell/exported.js';
 
 const windowMs = 48_000;
 const tickMs = 10_000;
@@ -78,7 +77,7 @@ export function Picture({ view }: ViewProps): JSX.Element {
   const ticks = [1, 2, 3, 4].map((tick) => (Math.floor(startMs / tickMs) + tick) * tickMs);
   return (
     <section class="live-picture" data-crowded={shownInstances.value.length > 2 || undefined}>
-      <label class="muted" inert={isExported}>
+      <label class="muted" inert={isReplayed.value}>
         {t.service}{' '}
         <Choice
           label={t.service}
@@ -167,7 +166,7 @@ function Instance({ view, instance }: ViewProps & { readonly instance: BalancedI
             <b>{t.states[state]}</b>
           )}
         </p>
-        <fieldset disabled={isLocked.value} inert={isExported} aria-label={name}>
+        <fieldset disabled={isLocked.value} inert={isReplayed.value} aria-label={name}>
           {(['slow', 'fail', 'kill'] as const).map((verb) => {
             const isOn = faults.some((fault) => fault.verb === verb);
             const toggle = (): void => change({ fault: { name, verb, isOn: !isOn } });

@@ -14,14 +14,14 @@ interface ChartProps {
 export function RankingChart({ ranking: { settings, slowLimitMs }, tour }: ChartProps): JSX.Element {
   const t = texts();
   const all = settings.map(({ conditions }) => conditions);
-  const faulty = [...new Set(all[0]?.faults.map(({ name }) => name))].join(', ') || '–';
+  const faulty = [...new Set(all[0]?.faults.map(({ name }) => name))].join(', ');
   const fullShare = Math.max(0.5, ...settings.map(({ badShare }) => badShare));
-  const heads = [t.strategy, t.bad(slowLimitMs), t.queueAt(faulty), t.itsShare, t.mean, 'p99', t.rounds];
+  const heads = [t.strategy, t.bad(slowLimitMs), ...(faulty ? [t.queueAt(faulty), t.itsShare] : []), t.mean, 'p99', t.rounds];
   return (
-    <Table class="ranking" label={t.heading} heads={heads}>
+    <Table class={faulty ? 'ranking has-fault' : 'ranking'} label={t.heading} heads={heads}>
       {settings.map(({ conditions, badShare, queued, faultyShare, meanMs, p99Ms, rounds, ...setting }) => {
         const name = nameSetting(conditions, all, t);
-        const note = tour && setting.note !== 'oneClient' ? undefined : setting.note;
+        const note = tour && (setting.note === 'best' || setting.note === 'close') ? undefined : setting.note;
         return (
           <tr key={name} data-note={note}>
             <th scope="row">
@@ -30,10 +30,15 @@ export function RankingChart({ ranking: { settings, slowLimitMs }, tour }: Chart
             <td>
               <i style={`--bar:${badShare / fullShare}`} /> {percent(badShare)}
             </td>
-            <td class="faulty">
-              <Queue length={Math.round(queued)} />
-            </td>
-            {[percent(faultyShare), latency(meanMs), latency(p99Ms), `${rounds}×`].map((cell, column) => (
+            {faulty && (
+              <>
+                <td class="faulty">
+                  <Queue length={Math.round(queued)} />
+                </td>
+                <td>{percent(faultyShare)}</td>
+              </>
+            )}
+            {[latency(meanMs), latency(p99Ms), `${rounds}×`].map((cell, column) => (
               <td key={column}>{cell}</td>
             ))}
           </tr>

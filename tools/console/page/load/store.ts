@@ -3,7 +3,7 @@ import { useEffect } from 'preact/hooks';
 import type { BalancingUpdate } from '#contract/console/balancing.js';
 import type { ExperimentFile } from '#contract/console/experiment-runs.js';
 import type { Change } from '../../balancing/controls.js';
-import { parameter } from '../shell/address.js';
+import { parameter, path } from '../shell/address.js';
 import { call, type ApiError } from '../shell/api.js';
 import { hasLoadTest, readStream, retryMs } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
@@ -22,8 +22,10 @@ export const pendingCalls = signal(0);
 export const pendingLoad = signal<Change['load']>(undefined);
 /** The latest visit to the screen. Only its stream stays open. */
 let latestVisit: { hasLeft: boolean } | undefined;
+/** True while the screen plays its recording. */
+export const isReplayed = computed(() => isExported || parameter('recording') !== undefined);
 /** A recording shows the controls as its operator saw them, but they are inert. */
-export const isLocked = computed(() => !isExported && !isOperator.value);
+export const isLocked = computed(() => !isReplayed.value && !isOperator.value);
 
 /** The instances of the chosen service. By default, that is the inventory, unless the load goes elsewhere. */
 export const shownInstances = computed(() => {
@@ -76,17 +78,17 @@ function accept(update: BalancingUpdate): void {
  */
 export function useUpdates(): void {
   useEffect(() => {
-    if (isExported) return undefined;
+    if (isReplayed.value) return () => (liveView.value = undefined);
     let stream: AbortController;
     const visit = { hasLeft: false };
     latestVisit = visit;
     const isNeeded = (): boolean =>
-      visit === latestVisit && (!visit.hasLeft || liveView.value?.control === 'changed');
+      visit === latestVisit && !isShowingRecording() && (!visit.hasLeft || liveView.value?.control === 'changed');
     // A browser may keep the connections of a page that waits in its back-forward cache.
     const close = (): void => stream.abort();
     const follow = async (): Promise<void> => {
       if (!isNeeded()) {
-        if (visit === latestVisit) liveView.value = undefined;
+        if (visit === latestVisit && !isShowingRecording()) liveView.value = undefined;
         return removeEventListener('pagehide', close);
       }
       stream = new AbortController();
@@ -100,5 +102,7 @@ export function useUpdates(): void {
       visit.hasLeft = true;
       problem.value = undefined;
     };
-  }, [isOperator.value]);
+  }, [isOperator.value, isReplayed.value]);
 }
+
+const isShowingRecording = (): boolean => path.value === '/load' && isReplayed.value;

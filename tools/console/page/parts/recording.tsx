@@ -53,7 +53,8 @@ export function RecordingMark({ recordedAt, reason }: MarkProps): JSX.Element {
   );
 }
 
-export function RecordingButton(): JSX.Element {
+/** @param isFirst true where nothing can run live, so that the recording is the main offer */
+export function RecordingButton({ isFirst = false }: { readonly isFirst?: boolean }): JSX.Element {
   const t = texts();
   const isAsked = parameter('recording') !== undefined;
   // An exported page has no live run, so this button takes the place of "Run".
@@ -61,7 +62,7 @@ export function RecordingButton(): JSX.Element {
   return (
     <button
       type="button"
-      class={isExported ? 'primary' : 'quiet'}
+      class={isExported || (isFirst && !isAsked) ? 'primary' : 'quiet'}
       onClick={() => setParameters({ recording: isAsked ? undefined : '' })}
     >
       {isAsked ? end : play}

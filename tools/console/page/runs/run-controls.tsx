@@ -128,7 +128,7 @@ export function RunControls({ kind, names, children }: ControlsProps) {
 }
 
 /** Why this run cannot start now. */
-function reasonAgainst(kind: RunKind): ComponentChildren {
+export function reasonAgainst(kind: RunKind): ComponentChildren {
   const t = texts();
   const active = activeRun.value;
   if (isExported) return undefined;

@@ -9,4 +9,3 @@ export const RecordedCheckout = /* @__PURE__ */ lazy(async () => (await load()).
 export const RecordedSales = /* @__PURE__ */ lazy(async () => (await load()).RecordedSales);
 export const RecordingChoice = /* @__PURE__ */ lazy(async () => (await load()).RecordingChoice);
 export const RecordingCaption = /* @__PURE__ */ lazy(async () => (await load()).RecordingCaption);
-export const RecordedLoad = /* @__PURE__ */ lazy(async () => (await load()).RecordedLoad);

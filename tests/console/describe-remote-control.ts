@@ -15,4 +15,42 @@ export function describeRemoteControl(console: () => ConsoleUnderTest): void {
       await speaker.close();
     }
   });
+
+  it('shows the change, the gain and the price of a step before it turns the page, from either window', async () => {
+    const speaker = await console().openPage('/talk?talk=growth&step=6&lang=en', { reducedMotion: 'reduce' });
+    try {
+      await speaker.page.clock.install();
+      const { page } = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
+      await page.locator('.callout.down').waitFor();
+      // The recording must not end by itself.
+      await page.clock.pauseAt(Date.now() + 600_000);
+      await page.keyboard.press('PageDown');
+      await page.locator('.grow[data-state=running] .scene.recorded').waitFor();
+      await speaker.page.keyboard.press('PageDown');
+      await page.locator('.grow[data-state=done] .price').waitFor();
+      expect(await page.locator('figure:not(.before) .callout').allTextContents()).toEqual(['0 % fail', 'down']);
+      expect(await speaker.page.locator('.now').innerText()).toContain('step 6 of 15');
+      await page.keyboard.press('PageDown');
+      await speaker.page.getByText('step 7 of 15').waitFor();
+    } finally {
+      await speaker.close();
+    }
+  });
+
+  it('offers a visitor the recordings of Grow and Load first', async () => {
+    const watched = await console().openPage('/grow/2?lang=en');
+    const { page } = watched;
+    try {
+      await page.locator('.primary', { hasText: 'Play the recording' }).click();
+      await page.getByRole('link', { name: 'On to stage 3' }).waitFor();
+      await page.getByRole('link', { name: 'Load', exact: true }).click();
+      await page.locator('.live-load .primary', { hasText: 'Play the recording' }).click();
+      await page.getByRole('button', { name: 'Skip to the result' }).click();
+      await page.getByText('least-conn and random-two win').waitFor();
+      expect(await page.locator('.recording-mark').innerText()).toContain('Recording of');
+      expect(watched.problems).toEqual([]);
+    } finally {
+      await watched.close();
+    }
+  });
 }

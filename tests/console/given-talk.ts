@@ -37,11 +37,16 @@ export class GivenTalk {
     return this.projector.page;
   }
 
-  /** Turns the page with a remote control. @param isDone the work of its buttons was done before the talk */
-  async next({ isDone = false } = {}): Promise<void> {
+  /**
+   * Turns the page with a remote control.
+   * @param isDone the work of its buttons was done before the talk
+   * @param mayPlay the slide may still play a recording, which only the speaker's button leaves with one press
+   */
+  async next({ isDone = false, mayPlay = false } = {}): Promise<void> {
     const notes = this.speaker.page.locator('.notes');
     const [before = ''] = (await notes.innerText()).split('\n');
-    await this.screen.keyboard.press('PageDown');
+    if (mayPlay) await this.speaker.page.locator('.buttons .primary').click();
+    else await this.screen.keyboard.press('PageDown');
     await notes.filter({ hasNotText: before }).waitFor();
     await this.readNotes();
     if (isDone) this.buttons = [];
@@ -52,6 +57,12 @@ export class GivenTalk {
     const name = this.buttons.shift();
     if (name === undefined) throw new Error('the notes name no further button');
     await this.screen.getByRole('button', { name }).click();
+  }
+
+  /** Lets the remote control press the next button that the notes name. */
+  async pressRemotely(): Promise<void> {
+    await this.screen.getByRole('button', { name: this.buttons.shift() ?? '', disabled: false }).waitFor();
+    await this.screen.keyboard.press('PageDown');
   }
 
   /** Buttons of the notes that were not pressed, errors, and all that the audience or the speaker cannot read. */

@@ -120,6 +120,13 @@ describe('a link to a screen of the exported console', () => {
     },
   );
 
+  it('draws the customer of a recorded timeout, and both truths', async () => {
+    const { page } = watched;
+    await page.goto(`${url}#/orders?recording=response-is-lost`);
+    await page.getByText('retry with the same key').waitFor();
+    expect(await page.locator('.truths').innerText()).toMatch(/could not tell.*had already completed/s);
+  });
+
   it('replays the comparison of the strategies', async () => {
     const { page } = watched;
     await page.goto(`${url}#/load`);
@@ -332,9 +339,9 @@ it.each([
   const talk = await GivenTalk.open(browser, `${url}#/talk?talk=${name}&lang=${language}`);
   try {
     for (const [index, results] of talks[name].entries()) {
-      if (index > 0) await talk.next();
+      if (index > 0) await talk.next({ mayPlay: name === 'growth' });
       for (const result of results) {
-        await talk.press();
+        await (name === 'growth' ? talk.pressRemotely() : talk.press());
         await talk.screen.locator(result).first().waitFor();
       }
       expect([index, await talk.flawsOfStep()]).toEqual([index, []]);
@@ -357,6 +364,24 @@ it('shows the conditions on the projector when the speaker presses C, until the 
     expect(await panel.count()).toBe(0);
   } finally {
     await talk.close();
+  }
+});
+
+it.each(['en', 'zh'])('fits the result of each step of the growth on the projector, in %s', async (language) => {
+  const watched = await WatchedPage.open(browser, 'about:blank', { reducedMotion: 'reduce' });
+  const { page } = watched;
+  try {
+    for (let stage = 2; stage <= 10; stage += 1) {
+      await page.goto(`${url}#/grow/${stage}?present&recording&lang=${language}`);
+      await page.locator(`.scene.recorded`).waitFor();
+      await page.locator('h1', { hasText: `→ ${stage}` }).waitFor();
+      await page.keyboard.press('PageDown');
+      await page.locator(`.grow[data-state=done][data-stage="${stage}"] .price`).waitFor();
+      const look = { stage, ...(await watched.look()) };
+      expect(look).toMatchObject({ stage, hiddenHeight: 0, overlaps: [], smallTexts: [] });
+    }
+  } finally {
+    await watched.close();
   }
 });
 

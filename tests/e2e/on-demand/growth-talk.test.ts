@@ -37,13 +37,13 @@ async function begin() {
   await shown('.grow-title .architecture');
   await expectFlawlessStep();
   await talk.next();
-  await talk.press();
+  await talk.pressRemotely();
   await shown('[data-outcome=success]');
   await talk.next();
   await shown('.first-order[data-state=confirmed]');
 }
 
-describe('the talk about growth, followed literally', () => {
+describe('the talk about growth, given with a remote control alone', () => {
   giveTalk('en');
   let confirmed = 0;
 
@@ -56,7 +56,7 @@ describe('the talk about growth, followed literally', () => {
     await talk.next();
     await shown('.callout:is(.overloaded, .down)');
     expect(await talk.screen.locator('.story dt:visible').count()).toBe(1);
-    await talk.press();
+    await talk.pressRemotely();
     await shown('.grow[data-state=done] .scene:not(.recorded), .obstacle[role=alert]');
     expect(await talk.screen.locator('.obstacle[role=alert]').allInnerTexts()).toEqual([]);
     await talk.screen.getByText(`still there at stage ${stage}`).waitFor();
@@ -78,7 +78,7 @@ describe('the talk about growth, followed literally', () => {
     await shown('td.cured');
     await expectFlawlessStep();
     await talk.next();
-    await talk.press();
+    await talk.pressRemotely();
     await shown('.finale-verdict svg');
     expect(await textOf('.finale-verdict')).toMatch(/All \d+ invariants hold/);
     expect(await countOf('confirmed')).toBeGreaterThanOrEqual(confirmed);
@@ -95,8 +95,8 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
   });
 
   it.each(stages.slice(0, -1))('falls back on the recording of stage %i, and marks it', async (stage) => {
-    await talk.next();
-    await talk.press();
+    await talk.next({ mayPlay: true });
+    await talk.pressRemotely();
     await shown('.scene.recorded .phases .running');
     expect(await textOf('h1')).toContain(`${stage - 1} → ${stage}`);
     expect(await textOf('.recording-mark')).toMatch(/^录像.*无法运行/s);
@@ -104,7 +104,7 @@ describe('the same talk in Chinese, in the shop that cannot grow any more', () =
   });
 
   it('shows the result of the latest real step', async () => {
-    await talk.next({ isDone: true });
+    await talk.next({ isDone: true, mayPlay: true });
     await shown('.grow[data-state=done] .scene:not(.recorded)');
     expect(await textOf('.phases p')).toContain('请求等待了');
   });

@@ -49,6 +49,8 @@ export interface Callout {
   /** The ids of the parts, such as `postgres 2`. */
   readonly parts: readonly string[];
   readonly label: string;
+  /** A fault that is still there. */
+  readonly despite?: Callout | undefined;
 }
 
 const calloutHeight = 22;
@@ -60,14 +62,16 @@ export function drawArchitecture(plan: StagePlan, options: PictureOptions): Shap
   const placement = place(architecture, direction, minHeight);
   const former = before && newFormer(arrange(before, texts.visitors));
   const width = pictureWidths[direction];
+  const avoided = placement.parts.filter(({ part }) => callout?.despite?.parts.includes(part.id)).map(({ box }) => box);
   return shape('svg', { viewBox: `0 0 ${width} ${placement.height}`, role: 'img', class: 'architecture' }, [
     shape('title', {}, [texts.title]),
     ...drawFrames(architecture, placement, texts.machine),
     ...architecture.links.flatMap((link) =>
-      drawLink(link, placement, former !== undefined && !former.links.has(keyOf(link))),
+      drawLink(link, placement, former !== undefined && !former.links.has(keyOf(link)), avoided),
     ),
     ...placement.parts.map((placed) => drawPart(placed, former, options)),
     ...drawCallout(callout, placement),
+    ...drawCallout(callout?.despite, placement),
   ]);
 }
 
@@ -130,7 +134,8 @@ function drawPart(
     const chip = { x: x + 6, y: place.y - 12.5, width: width - 12, height: rowHeight - 2, rx: 8 };
     return isNewContent ? [shape('rect', { ...chip, class: 'database' }), text] : [text];
   });
-  const state = callout?.parts.includes(part.id) ? ` ${callout.kind}` : '';
+  const mark = [callout, callout?.despite].find((one) => one?.parts.includes(part.id));
+  const state = mark === undefined ? '' : ` ${mark.kind}`;
   return shape('g', { class: (isNew ? 'part new' : 'part') + state, 'data-part': part.id }, [
     shape('rect', { x, y, width, height, rx: service === visitors ? titleHeight / 2 : 6 }),
     ...(title === '' ? [] : [shape('text', { x: middle, y: y + 18.5, class: 'name' }, [title])]),
@@ -165,14 +170,14 @@ function drawCallout(callout: Callout | undefined, { parts, height, direction }:
   ];
 }
 
-function drawLink({ from, to, kind }: Link, placement: Placement, isNew: boolean): Shape[] {
+function drawLink({ from, to, kind }: Link, placement: Placement, isNew: boolean, avoided: readonly Box[]): Shape[] {
   const endOf = (name: string): Box => {
     const boxes = boxesOf(placement, name === services ? servicesIn(placement) : [name]);
     const isFramed = boxes.length > 1 && (name === services || name === 'postgres');
     return isFramed ? enlarge(around(boxes), framePadding) : around(boxes);
   };
   const targets = kind === 'choice' ? boxesOf(placement, servicesIn(placement)) : [endOf(to)];
-  return targets.map((target) =>
+  return targets.filter((target) => !avoided.includes(target)).map((target) =>
     shape('path', {
       d: connect(endOf(from), target, kind, placement),
       class: `link ${kind}${isNew ? ' new' : ''}`,

@@ -43,13 +43,13 @@ export const serviceLevel = ['monolith', 'order', 'inventory', 'account', 'searc
 /** The levels before and after that of the services, each from its first to its last group. */
 const levelsBefore = [[visitors], ['nginx']];
 const levelsAfter = [
-  ['coordinator', 'redis', 'control-plane', 'store'],
+  ['coordinator', 'control-plane', 'store', 'redis'],
   ['postgres', 'database-failover'],
 ];
 /** Without a coordinator, Redis needs no level of its own. */
 const levelsAfterWithoutCoordinator = [['postgres', 'database-failover', 'redis']];
 
-/** Without a coordinator, order calls the other two itself. It stands between them, so that no lines cross. */
+/** Without a coordinator, order calls the other two itself. It stands between them, so that no lines cross, and keeps that place later. */
 const aroundOrder = ['monolith', 'account', 'order', 'inventory'];
 
 /** The groups in the level of the services: all that have no place in another. */
@@ -90,7 +90,7 @@ export function arrange(plan: StagePlan, visitorsTitle: string, before?: StagePl
   }
   const after = groups.has('coordinator') ? levelsAfter : levelsAfterWithoutCoordinator;
   const serviceNames = servicesAmong([...groups.keys()]);
-  const ordered = groups.has('coordinator') ? serviceNames : [...new Set([...aroundOrder, ...serviceNames])];
+  const ordered = [...new Set([...aroundOrder, ...serviceNames])];
   const levels = [...levelsBefore, ordered, ...after]
     .map((names) =>
       names.flatMap((service) => {

@@ -40,6 +40,15 @@ it('fills in recorded figures, and drops a line whose figure is missing or contr
   expect(fillFigures(text, { matrix, comparisons })).toBe('Always.\n40 % fail.\n2.50 × more.');
 });
 
+it('gives the half-done orders with their total, and the processes of both stages', () => {
+  const { beats } = slideOf(10, 'en', recording);
+  expect(beats.map(({ figure }) => figure)).toEqual([
+    expect.stringMatching(/^[1-9]\d* of 120$/),
+    '0 of 120',
+    expect.stringMatching(/^\d+, not \d+$/),
+  ]);
+});
+
 it('has the same screens and claims in both languages', () => {
   const outlineOf = (text) => text.match(/^\/.*|^(pain|gain|price)|\{.*?\}/gm);
   expect(outlineOf(zh + slideTexts.zh)).toEqual(outlineOf(en + slideTexts.en));

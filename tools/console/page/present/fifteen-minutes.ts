@@ -9,7 +9,9 @@ export const fifteenMinutes: [en: string, zh: string] = [
 /grow/title
 One shop, ten architectures. At each step we see what hurts, change it, and pay a price. The figures are recorded; the key C shows their conditions.
 
-/
+The forward key of a remote control presses each button that these notes name, and then turns the page.
+
+/?press=buy
 This room is a customer. Press "Buy". After every step, we will look for the first order that this console has placed.
 
 /grow/1
@@ -60,7 +62,7 @@ This buys independence. Every order pays for it with remote calls.
 /grow/10
 Since stage 8, a crash can leave an order half done. Press "Grow to stage 10".
 
-Each order now finishes or is undone. But our coordinator addresses one database for each service, so the two shards of orders merge. That is a limit of this shop, not of coordinators.
+Each order now finishes or is undone. The control plane finds dead instances, and three stores keep its state. But our coordinator addresses one database for each service, so the two shards of orders merge. That is a limit of this shop, not of coordinators.
 
 /stages/all?compare=large-machine
 Was it worth it for speed? Give both the same two cores.
@@ -80,7 +82,9 @@ Did we lose money on the way? Press "Check money and stock".
 /grow/title
 一家商店，十种架构。每一步都先看哪里痛，再动手改，最后付出代价。数字来自实测记录，按 C 键可以看到测量条件。
 
-/
+遥控器的前进键会先按下讲稿提到的按钮，再按一次才翻页。
+
+/?press=buy
 在座各位就是顾客。点击“支付”。每走一步，我们都会回来找这个控制台下的第一个订单。
 
 /grow/1
@@ -131,7 +135,7 @@ Did we lose money on the way? Press "Check money and stock".
 /grow/10
 从阶段 8 起，崩溃可能让订单停在半途。点击“演进到阶段 10”。
 
-现在每个订单要么完成，要么撤销。但我们的协调者对每个服务只支持一个数据库，所以两个订单分片要合并。这是这家商店的限制，不是协调者本身的限制。
+现在每个订单要么完成，要么撤销。控制平面发现宕机的实例，三个存储节点保存它的状态。但我们的协调者对每个服务只支持一个数据库，所以两个订单分片要合并。这是这家商店的限制，不是协调者本身的限制。
 
 /stages/all?compare=large-machine
 论速度，这一切值得吗？给双方同样的两个核。

@@ -4,7 +4,7 @@ import { healAll } from '../shell/api.js';
 import { language } from '../shell/language.js';
 import { isOperator } from '../shell/session.js';
 import { toggleTheme } from '../shell/theme.js';
-import { blacken, isBlack, toggleConditions, turn } from './projector.js';
+import { advance, blacken, isBlack, toggleConditions, turn } from './projector.js';
 
 export const isHelpOpen = signal(false);
 
@@ -16,7 +16,7 @@ const actions: Readonly<Record<string, () => void>> = {
   '.': () => toggle('present', ''),
   Escape: () => setParameters({ present: undefined }),
   '?': () => (isHelpOpen.value = true),
-  PageDown: () => turn(1),
+  PageDown: advance,
   PageUp: () => turn(-1),
   b: () => blacken(!isBlack.value),
   c: toggleConditions,

@@ -1,4 +1,4 @@
-import { effect, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import { addressOf, navigate, parameter, path, setParameters } from '../shell/address.js';
 import { isExported } from '../shell/exported.js';
 import { language, type Language } from '../shell/language.js';
@@ -10,6 +10,8 @@ type Message =
   | { readonly kind: 'conditions' }
   /** A remote control turns the pages in whichever window has the focus. */
   | { readonly kind: 'turn'; readonly by: 1 | -1 }
+  | { readonly kind: 'cue'; readonly hasCue: boolean }
+  | { readonly kind: 'advance' }
   /** The notes name buttons, so both windows need the same language. */
   | { readonly kind: 'language'; readonly language: Language }
   | { readonly kind: 'shown'; readonly address: string };
@@ -23,6 +25,12 @@ export const isBlack = signal(false);
 export const shownAddress = signal<string | undefined>(undefined);
 
 const isProjector = (): boolean => parameter('present') !== undefined;
+
+/** The action that this window's slide needs before the next slide. `useCue` sets it. */
+export const cue = signal<(() => void) | undefined>(undefined);
+const hasCue = computed(() => isProjector() && cue.value !== undefined);
+/** In the speaker's window: true while the slide on the projector has a cue. */
+let projectorHasCue = false;
 
 let turnPage: ((by: 1 | -1) => void) | undefined;
 
@@ -39,6 +47,10 @@ export function joinTalk(): void {
   effect(() => {
     if (isProjector()) send({ kind: 'shown', address: path.value });
   });
+  effect(() => {
+    if (isProjector()) send({ kind: 'cue', hasCue: hasCue.value });
+  });
+  addEventListener('pagehide', () => isProjector() && send({ kind: 'cue', hasCue: false }));
 }
 
 function accept(message: Message): void {
@@ -55,8 +67,17 @@ function accept(message: Message): void {
     case 'turn':
       turnPage?.(message.by);
       break;
+    case 'cue':
+      projectorHasCue = message.hasCue;
+      break;
+    case 'advance':
+      if (isProjector()) advance();
+      break;
     case 'language':
-      if (isProjector()) setParameters({ lang: message.language });
+      if (!isProjector()) break;
+      setParameters({ lang: message.language });
+      // The speaker's window also sends its language after a reload, when it has forgotten the cue.
+      send({ kind: 'cue', hasCue: hasCue.value });
       break;
     case 'shown':
       shownAddress.value = message.address;
@@ -93,6 +114,13 @@ export function toggleConditions(): void {
 export function turn(by: 1 | -1): void {
   if (turnPage === undefined) send({ kind: 'turn', by });
   else turnPage(by);
+}
+
+/** Performs the cue of the slide on the projector, or else turns the page. */
+export function advance(): void {
+  if (hasCue.value) cue.value?.();
+  else if (projectorHasCue && !isProjector()) send({ kind: 'advance' });
+  else turn(1);
 }
 
 /** Makes this window the one of the speaker. */

@@ -2,11 +2,12 @@ import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { orderCauses } from '#contract/console/order-causes.js';
 import { protocolNames } from '#contract/choices.js';
+import { useCue } from '../present/use-cue.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { brokenOf, checkInvariants, type CheckedInvariants } from '../shell/invariants.js';
 import { money } from '../shell/language.js';
 import { Link } from '../shell/link.js';
-import { shop } from '../shell/live.js';
+import { canOrder, shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
 import { items, loadProducts, products, totalMinor } from './basket.js';
@@ -57,7 +58,7 @@ export function Screen() {
         <ul class="onward">
           {Object.entries(texts().onward).map(([address, [reader, link]]) => (
             <li key={address}>
-              <b>{reader}</b> <Link to={address}>{link} ▸</Link>
+              <b>{reader}</b> <Link to={address === '/load' && !isOperator.value ? '/load?recording' : address}>{link} ▸</Link>
             </li>
           ))}
         </ul>
@@ -78,9 +79,10 @@ function Checkout() {
     placeOrder({ ...options, cause, isRetriedByHand: parameter('retry') === 'manual' });
     for (let index = 1; index < count; index += 1) placeOrder(options);
     // The fault was for this order only.
-    setParameters({ fault: undefined });
+    setParameters({ fault: undefined, press: undefined });
   };
-  const isEmpty = items.value.length === 0 || shop.value?.stage === undefined;
+  const isEmpty = items.value.length === 0 || !canOrder.value;
+  useCue(parameter('press') === 'buy' && !isEmpty && (() => buy(1)));
   return (
     <section class="checkout">
       {hasCoordinator && (

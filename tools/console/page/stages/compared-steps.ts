@@ -1,5 +1,6 @@
 import type { ComparedShop, Comparison, Ratio } from '#contract/console/comparison.js';
 import type { Evolution, MatrixRow } from '#contract/console/evolution.js';
+import { sumOf } from '#contract/console/latencies.js';
 import { formatFigure } from '#pictures/figure-text.js';
 
 type RecordedShop = Omit<ComparedShop, 'memoryMb' | 'bottleneck'>;
@@ -10,7 +11,7 @@ interface RecordedComparison extends Pick<Comparison, 'name' | 'condition' | 'ra
   /** The CPU load of the busiest machine before the step. */
   readonly busyPercent?: number;
 }
-export type Figures = Partial<Pick<Evolution, 'matrix' | 'stages'> & { comparisons: RecordedComparison[] }>;
+export type Figures = Partial<Pick<Evolution, 'matrix' | 'stages' | 'runs'> & { comparisons: RecordedComparison[] }>;
 export type Side = Partial<RecordedShop> & { readonly stage: number; readonly value: number | null };
 
 /** The shop before and after a step. A step that buys speed has a `ratio`, and any other step a `row` of the matrix. */
@@ -66,6 +67,8 @@ export function comparedSteps({ matrix = [], stages = [], comparisons = [] }: Fi
  * - `{batched large-machine}` gives the ratio of the comparison's third shop, which has batching.
  * - `{cpu cache}` gives the CPU load of the busiest machine before the step.
  * - `{searches 6}` gives the figure of the matrix row `searches` at stage 6.
+ * - `{requests:searches 6}` gives the number of requests in the run behind that figure.
+ * - `{processes 6}` gives the number of processes at stage 6.
  */
 export function fillFigures(text: string, recording: Figures): string {
   const fill = (placeholder: string, kind: string, key: string): string => {
@@ -73,7 +76,13 @@ export function fillFigures(text: string, recording: Figures): string {
     if (ratio && verdictOf(ratio) === kind) return formatRatio(ratio);
     if (batched && kind === 'batched') return formatRatio(batched.ratio);
     if (busyPercent && kind === 'cpu') return formatFigure(busyPercent, 'percent');
-    const row = recording.matrix?.find(({ id }) => id === kind);
+    const processes = recording.stages?.find(({ stage }) => stage === Number(key))?.processes;
+    if (processes && kind === 'processes') return String(processes);
+    const row = recording.matrix?.find(({ id }) => id === kind.replace('requests:', ''));
+    if (kind.startsWith('requests:')) {
+      const run = recording.runs?.find((one) => one.experiment === row?.experiment && one.stage === Number(key));
+      return run?.course ? String(sumOf(Object.values(run.course.outcomes).flat())) : placeholder;
+    }
     const cell = row?.cells.find(({ stage, rating }) => stage === Number(key) && rating !== 'doubtful');
     return row && cell ? formatFigure(cell.value, row.unit) : placeholder;
   };

@@ -43,6 +43,7 @@ export function ComparisonSlide({ step }: { readonly step: ComparedStep }): JSX.
         {ratio && verdictOf(ratio) === 'same' && ` · ${t.verdicts(ratio.median < 0.9).same}`}
       </p>
       <Bars bars={bars} />
+      {name === 'large-machine' && <p class="muted">{t.batching}</p>}
       <p>
         <b>{t.price + price}</b>
       </p>

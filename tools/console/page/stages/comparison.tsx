@@ -9,15 +9,15 @@ import type { Recording } from './recording.js';
 
 const mbPerGb = 1_024;
 
-function describeOrigin({ recordedAt, machine }: Pick<Recording, 'recordedAt' | 'machine'>): string {
+function describeOrigin({ recordedAt, machine, version }: Recording): string {
   const date = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' }).format(new Date(recordedAt));
-  return texts().recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb));
+  return texts().recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb), version);
 }
 
 /** The matrix of all stages, with its legend and its origin. */
 export function Comparison({ recording }: { readonly recording: Recording }): JSX.Element {
   const t = texts();
-  const { version, stages, matrix } = recording;
+  const { stages, matrix } = recording;
   const missing = plans.value.flatMap(({ number }) =>
     stages.some(({ stage }) => stage === number) ? [] : number,
   );
@@ -34,7 +34,7 @@ export function Comparison({ recording }: { readonly recording: Recording }): JS
       </header>
       <Matrix recording={recording} focus={Number(parameter('focus'))} />
       <p class="muted">
-        {t.method(version)} {hasDoubts && `· ${t.doubtful}`}
+        {t.method} {hasDoubts && `· ${t.doubtful}`}
       </p>
       <p class="muted hint">
         {t.opens} {describeOrigin(recording)} {missing.length === 0 ? t.again : t.missing(missing.join(', '))}{' '}

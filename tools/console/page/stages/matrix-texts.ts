@@ -6,7 +6,7 @@ export const texts = translations(
   {
     heading: 'What each stage cures and breaks',
     stages: stageNames,
-    method: (version: string) => `Each cell is one run, in the stage's default shop · Tristate ${version}`,
+    method: "Each cell is one run, in the stage's default shop",
     stage: 'Stage',
     pressure: 'Pressure · lower is better',
     price: 'Price',
@@ -20,8 +20,8 @@ export const texts = translations(
     lowerIsBetter: 'Lower is better.',
     opens: 'Each cell opens its run.',
     doubtful: '? marks a run that did not go as planned.',
-    recorded: (date: string, cores: number, memoryGb: number) =>
-      `Recorded on ${date}, on ${cores} cores with ${memoryGb} GB of memory.`,
+    recorded: (date: string, cores: number, memoryGb: number, version: string) =>
+      `Recorded on ${date} with Tristate ${version}, on ${cores} cores with ${memoryGb} GB of memory.`,
     missing: (stages: string) => `Not recorded yet: stage ${stages}. To record all stages on this machine:`,
     again: 'To record all stages on this machine:',
     asFile: 'As one file:',
@@ -32,7 +32,7 @@ export const texts = translations(
   {
     heading: '每个阶段解决了什么、带来什么新问题',
     stages: '单进程,独立库,集群,负载均衡,读写分离,搜索,缓存,分库,应用拆分,微服务'.split(','),
-    method: (version: string) => `每格运行一次，使用该阶段的默认商店 · Tristate ${version}`,
+    method: '每格运行一次，使用该阶段的默认商店',
     stage: '阶段',
     pressure: '压力 · 越低越好',
     price: '代价',
@@ -46,8 +46,8 @@ export const texts = translations(
     lowerIsBetter: '数值越低越好。',
     opens: '点击任意一格可查看那次运行。',
     doubtful: '? 表示那次运行没有按计划进行。',
-    recorded: (date: string, cores: number, memoryGb: number) =>
-      `录制于 ${date}，机器有 ${cores} 个核、${memoryGb} GB 内存。`,
+    recorded: (date: string, cores: number, memoryGb: number, version: string) =>
+      `${date} 用 Tristate ${version} 录制，机器有 ${cores} 个核、${memoryGb} GB 内存。`,
     missing: (stages: string) => `尚未录制：阶段 ${stages}。在本机录制所有阶段：`,
     again: '在本机录制所有阶段：',
     asFile: '导出为一个文件：',

@@ -5,7 +5,7 @@ import { call } from '../shell/api.js';
 import type { Figures } from './compared-steps.js';
 
 /** Written by `tristate evolution --record` and `npm run bench -- docs`. It may lack stages and pressures. */
-export type Recording = Omit<Evolution, 'runs'> & Pick<Figures, 'comparisons'>;
+export type Recording = Omit<Evolution, 'runs'> & Pick<Figures, 'comparisons' | 'runs'>;
 
 export const recording = signal<Recording | undefined>(undefined);
 
@@ -13,5 +13,7 @@ export async function loadRecording(): Promise<void> {
   recording.value ??= {
     ...(await call<Recording>('GET', '/api/stages/recording')),
     comparisons,
+    // The slide of stage 10 counts the requests of these runs.
+    runs: await call<Figures['runs']>('GET', '/api/stages/recording/stage-10-crash-in-order'),
   } as Recording;
 }

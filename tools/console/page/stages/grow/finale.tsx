@@ -1,6 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { OutcomeMark } from '../../parts/outcome-mark.js';
+import { useCue } from '../../present/use-cue.js';
 import { brokenOf, checkInvariants, type CheckedInvariants } from '../../shell/invariants.js';
 import { count, translations } from '../../shell/language.js';
 import { sales } from '../../shell/live.js';
@@ -13,12 +14,16 @@ const texts = translations(
     orders: 'confirmed orders',
     failures: 'failed requests at stage 4 or later',
     question: 'Did we lose money or stock on the way?',
+    advice: 'Distribute to survive failures, to release separately, or to outgrow one machine.',
+    when: 'Take a step when you feel its pain, and not before.',
   },
   {
     heading: '一家商店，十种架构',
     orders: '已确认的订单',
     failures: '阶段 4 及之后失败的请求',
     question: '这一路上有没有丢钱或丢库存？',
+    advice: '分布式是为了经得住故障、分开发布，或者超越单机。',
+    when: '感到痛了再走那一步，不要提前。',
   },
 );
 
@@ -32,6 +37,7 @@ export function Finale(): JSX.Element {
     found.value = await checkInvariants();
     isChecking.value = false;
   };
+  useCue(found.value === undefined && !isChecking.value && (() => void check()));
   const { confirmedOrders = 0, failedBehindBalancer = 0 } = sales.value ?? {};
   return (
     <div class="finale">
@@ -48,6 +54,9 @@ export function Finale(): JSX.Element {
       <button type="button" class="primary" disabled={isChecking.value} onClick={() => void check()}>
         {shopTexts().check}
       </button>
+      <p class="finale-advice">
+        {t.advice} <b>{t.when}</b>
+      </p>
     </div>
   );
 }

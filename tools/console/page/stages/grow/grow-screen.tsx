@@ -4,6 +4,7 @@ import { useEffect } from 'preact/hooks';
 import type { StagePlan } from '#contract/console/stage-plans.js';
 import { Command } from '../../parts/command.js';
 import { RecordingButton, RecordingMark } from '../../parts/recording.js';
+import { useCue } from '../../present/use-cue.js';
 import { parameter, path, setParameters } from '../../shell/address.js';
 import { evolveRun, sales, shop } from '../../shell/live.js';
 import { language } from '../../shell/language.js';
@@ -100,32 +101,37 @@ interface SceneProps {
   readonly scene: ShownScene;
 }
 
-function Buttons({ to, scene: { state, isBusy, recordingReason } }: SceneProps): JSX.Element {
+function Buttons({ to, scene: { state, isBusy, recordingReason, skipRecording } }: SceneProps): JSX.Element {
   const t = texts();
   const isAsked = recordingReason === 'asked';
   const isDone = state === 'done' && (isExported || recordingReason === undefined);
   const isPast = (shop.value?.stage ?? 0) >= to;
   // In a presentation, the recording follows a refusal.
   const canAsk = isExported || parameter('present') !== undefined || (isOperator.value && !isPast);
+  const grow = (): void => (isExported ? setParameters({ recording: '' }) : void startGrowth(to));
+  // The remote control waits for a live step. If that step is slow or fails, its recording takes over.
+  const proceed = recordingReason !== undefined ? skipRecording : isBusy ? () => undefined : grow;
+  useCue(state !== 'done' && proceed);
+  const isOnlyRecorded = !canAsk && !isBusy && hasRecording(to);
   return (
     <div class="grow-buttons">
-      {hasRecording(to) && !isDone && !isExported && <RecordingButton />}
+      {hasRecording(to) && !isDone && !isExported && <RecordingButton isFirst={isOnlyRecorded} />}
       {isBusy && isOperator.value && (
         <button type="button" class="cancel" onClick={cancelGrowth}>
           {t.cancel}
         </button>
       )}
-      {!isDone && !isAsked && (
+      {!isDone && !isAsked && !isOnlyRecorded && (
         <button
           type="button"
           class="primary"
           disabled={isBusy || !canAsk}
-          onClick={() => (isExported ? setParameters({ recording: '' }) : void startGrowth(to))}
+          onClick={grow}
         >
           {isBusy ? t.growing : t.grow(to)}
         </button>
       )}
-      {isDone && planOf(to + 1) !== undefined && <Link to={`/grow/${to + 1}`}>{t.next(to + 1)}</Link>}
+      {(isDone || isAsked) && planOf(to + 1) !== undefined && <Link to={`/grow/${to + 1}`}>{t.next(to + 1)}</Link>}
     </div>
   );
 }

@@ -12,12 +12,12 @@ price | | One crash closes the shop.
 
 Move the database out
 pain | {cpu own-database} CPU | Shop and database compete for one machine. | overloaded
-gain | {gain own-database} | the requests. | {gain own-database}
+gain | {gain own-database} | the requests, with CPU quotas as machines. | {gain own-database}
 price | | A second machine to operate.
 
 Run three instances
 pain | {cpu instances} CPU | One process serves everyone. | overloaded
-gain | {gain instances} | the requests. | {gain instances}
+gain | {gain instances} | the requests, with CPU quotas as machines. | {gain instances}
 price | | Two more machines, and clients must choose one.
 
 Add a load balancer
@@ -32,7 +32,7 @@ price | | Two more servers, and stale reads.
 
 Add a search service
 pain | {cpu search} CPU | The replicas count every match of a search. | busy
-gain | {gain search} | the searches, on twice the CPU. | {gain search}
+gain | {gain search} | the searches, on twice the CPU quota. | {gain search}
 price | | One more machine, and an index that lags.
 
 Add a cache
@@ -50,22 +50,22 @@ pain | {orders-down 8} fail | Bad order code also stops the product reads. | dow
 gain | {orders-down 9} fail | The inventory runs on its own. | {orders-down 9} fail
 price | {latency 9} | for an order, instead of {latency 8}.
 
-Add a coordinator
-pain | {crash-in-order 9} half done | A crash interrupts orders. | crashed
-gain | {crash-in-order 10} half done | Its log finishes them. | {crash-in-order 10} half done
-price | {latency 10} | for an order, instead of {latency 9}. The shards merge: this coordinator needs all orders in one database.`,
+Add a coordinator and a control plane
+pain | {crash-in-order 9} of {requests:crash-in-order 9} | orders stay half done after a crash. | crashed
+gain | {crash-in-order 10} of {requests:crash-in-order 10} | The coordinator's log finishes them. | {crash-in-order 10} half done
+price | {processes 10}, not {processes 9} | processes. The control plane watches them, and needs three stores. The shards merge.`,
   zh: `一个进程，一个数据库
 gain | | 一个订单就是一个事务：要么全做，要么不做。
 price | | 一次崩溃就会停业。
 
 让数据库搬出去
 pain | CPU {cpu own-database} | 应用和数据库争用一台机器。 | 过载
-gain | {gain own-database} | 请求吞吐量。 | {gain own-database}
+gain | {gain own-database} | 请求吞吐量。这里的一台机器是一份 CPU 配额。 | {gain own-database}
 price | | 多一台机器要运维。
 
 运行三个实例
 pain | CPU {cpu instances} | 一个进程服务所有人。 | 过载
-gain | {gain instances} | 请求吞吐量。 | {gain instances}
+gain | {gain instances} | 请求吞吐量。这里的一台机器是一份 CPU 配额。 | {gain instances}
 price | | 多两台机器，客户端要自己选择。
 
 加入负载均衡
@@ -80,7 +80,7 @@ price | | 多两台服务器，可能读到旧数据。
 
 加入搜索服务
 pain | CPU {cpu search} | 副本要统计每次搜索的全部匹配。 | 过载
-gain | {gain search} | 搜索吞吐量，CPU 也翻了一倍。 | {gain search}
+gain | {gain search} | 搜索吞吐量，CPU 配额也翻了一倍。 | {gain search}
 price | | 多一台机器，索引有延迟。
 
 加入缓存
@@ -98,10 +98,10 @@ pain | {orders-down 8} 失败 | 订单代码出错，商品也读不了。 | 宕
 gain | {orders-down 9} 失败 | 库存独立运行。 | {orders-down 9} 失败
 price | {latency 9} | 完成一个订单，原来是 {latency 8}。
 
-加入协调者
-pain | {crash-in-order 9} 个半完成 | 崩溃打断了订单。 | 崩溃
-gain | {crash-in-order 10} 个半完成 | 协调者按日志完成订单。 | {crash-in-order 10} 个半完成
-price | {latency 10} | 完成一个订单，原来是 {latency 9}。分片重新合并：这个协调者只支持一个订单库。`,
+加入协调者和控制平面
+pain | {crash-in-order 9} / {requests:crash-in-order 9} | 个订单在崩溃后停在半途。 | 崩溃
+gain | {crash-in-order 10} / {requests:crash-in-order 10} | 协调者按日志完成订单。 | {crash-in-order 10} 个半完成
+price | {processes 10} 个进程 | 原来是 {processes 9} 个。控制平面监视它们，并需要三个存储节点。分片重新合并。`,
 };
 
 const monoliths = ['monolith 1', 'monolith 2', 'monolith 3'];
@@ -153,11 +153,13 @@ export function slideOf(stage: number, language: 'en' | 'zh', recording: Figures
   };
   const [kind = 'down', hurt = [], helping = []] = marks[stage] ?? [];
   const sources = paragraph.match(/\{.*?\}/g)?.flatMap((placeholder) => placeholder.slice(1, -1).split(' '));
+  const [pain, gain] = [calloutOf('pain', kind, hurt), calloutOf('gain', 'gain', helping)];
   return {
     heading,
     beats,
-    pain: calloutOf('pain', kind, hurt),
-    gain: calloutOf('gain', 'gain', helping),
+    pain,
+    // The load balancer does not revive the instance.
+    gain: gain && { ...gain, despite: stage === 4 ? pain : undefined },
     sources: sources ?? [],
   };
 }

@@ -1,4 +1,4 @@
-import { useEffect } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { useElapsedMs, type RecordingReason } from '../../parts/recording.js';
 import type { EvolveStepView } from '#contract/evolve.js';
 import recorded from '../../recorded/evolve.json' with { type: 'json' };
@@ -25,6 +25,8 @@ export interface ShownScene extends Scene {
   readonly isBusy: boolean;
   /** Why the live run was refused, or has failed. */
   readonly problem: string | undefined;
+  /** Shows the end of the recording at once. */
+  readonly skipRecording: () => void;
 }
 
 /** The way to the stage `to`. In a presentation, the recording replaces a run that is refused, fails or is slow. */
@@ -47,9 +49,10 @@ export function useScene(to: number): ShownScene {
   const step = recording.steps.find((one) => one.to === to);
   const recordingReason = step && reasonFor(live, asked?.refusal !== undefined, isSlow);
   const atMs = useElapsedMs(recordingReason !== undefined, step === undefined ? 0 : durationOf(step));
-  const scene = step !== undefined && recordingReason !== undefined ? recordedScene(step, atMs) : live;
+  const [isSkipped, setSkipped] = useState(false);
+  const scene = step !== undefined && recordingReason !== undefined ? recordedScene(step, isSkipped ? Infinity : atMs) : live;
   const problem = asked?.refusal ?? (live.state === 'failed' ? run?.error : undefined);
-  return { ...scene, recordingReason, isBusy, problem };
+  return { ...scene, recordingReason, isBusy, problem, skipRecording: () => setSkipped(true) };
 }
 
 function reasonFor(live: Scene, isRefused: boolean, isSlow: boolean): RecordingReason | undefined {

@@ -7,7 +7,8 @@ const firstBinMs = 0.1;
 const binsPerDecade = 10;
 const layout = { left: 220, right: 790, errors: 840, values: 890, width: 1_140, top: 28, row: 42 } as const;
 const maxValueWidth = 125;
-const maxNameLength = 20;
+/** Approximate. A longer name widens the picture to the left. */
+const nameSpace = { characters: 20, characterWidth: 10 } as const;
 /** A bar is at least this high, so that a single slow request is visible. */
 const minBarHeight = 1.5;
 
@@ -46,6 +47,8 @@ export function drawDistributions({ variants, figures }: ExperimentReport): Shap
     Math.round(layout.left + (bin - firstDecade * binsPerDecade) * binWidth);
   const maxShare = Math.max(...rows.flatMap(({ bins, errors }) => [...bins, errors]));
   const maxValue = Math.max(...figure.spreads.map((spread) => spread?.median ?? 0)) || 1;
+  const longest = Math.max(...rows.map(({ name }) => name.length));
+  const startX = Math.min(0, nameSpace.characters - longest) * nameSpace.characterWidth;
   const bottom = layout.top + rows.length * layout.row;
   const limitX = Math.min(layout.right, Math.max(layout.left, xOf(positionOf(limitMs))));
   const slowArea = { x: limitX, y: layout.top, width: layout.right - limitX, height: bottom - layout.top };
@@ -65,8 +68,8 @@ export function drawDistributions({ variants, figures }: ExperimentReport): Shap
     const spread = figure.spreads[index] ?? null;
     const width = Math.ceil(((spread?.median ?? 0) / maxValue) * maxValueWidth);
     return shape('g', {}, [
-      shape('path', { d: `M0 ${y}H${layout.width}` }),
-      text(0, y - 10, '', name.length > maxNameLength ? `${name.slice(0, maxNameLength - 1)}…` : name),
+      shape('path', { d: `M${startX} ${y}H${layout.width}` }),
+      text(startX, y - 10, '', name),
       ...bins.flatMap((share, bin) => bar(xOf(bin), Math.floor(binWidth) - 1, share, 'success')),
       ...bar(layout.errors, 20, errors, 'failure'),
       shape('rect', { x: layout.values, y: y - 25, width, height: 18 }),
@@ -75,7 +78,7 @@ export function drawDistributions({ variants, figures }: ExperimentReport): Shap
   });
   return shape(
     'svg',
-    { viewBox: `0 0 ${layout.width} ${bottom + 26}`, role: 'img', class: 'distributions' },
+    { viewBox: `${startX} 0 ${layout.width - startX} ${bottom + 26}`, role: 'img', class: 'distributions' },
     [
       shape('title', {}, [title]),
       text(layout.left, 16, 'heading', title),

@@ -14,11 +14,11 @@ import { isExported } from './exported.js';
 
 const texts = translations(
   {
-    disconnected: 'The console does not respond. The page shows the last state.',
+    disconnected: 'The console does not respond. The page shows the last state. If the shop was stopped, start it again:',
     noShop: 'No shop responds. Start one in a terminal:',
   },
   {
-    disconnected: '控制台没有响应。页面显示的是最后的状态。',
+    disconnected: '控制台没有响应。页面显示的是最后的状态。如果商店已停止，请重新启动：',
     noShop: '没有商店响应。请在终端中启动：',
   },
 );
@@ -61,7 +61,7 @@ function Notices() {
     <>
       {!isConnected.value && (
         <p class="notice" role="status">
-          {t.disconnected}
+          {t.disconnected} <code>npx tristate up</code>
         </p>
       )}
       {isChanging && <StageSwitchNotice change={change} />}

@@ -21,6 +21,9 @@ export const stageSwitch = signal<StageSwitch | undefined>(undefined);
 export const sales = signal<Sales | undefined>(undefined);
 export const evolveRun = signal<EvolveRun | undefined>(undefined);
 
+/** False while the console or the shop does not respond. */
+export const canOrder = computed(() => isConnected.value && shop.value?.stage !== undefined);
+
 /** The lab, load test or experiment in progress. */
 export const activeRun = computed(() =>
   run.value !== undefined && isActive(run.value) ? run.value : undefined,

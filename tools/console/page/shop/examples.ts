@@ -5,7 +5,7 @@ import { protocolNames, type ProtocolName } from '#contract/choices.js';
 import recordedAttempts from '../recorded/timeout.json' with { type: 'json' };
 import { parameter } from '../shell/address.js';
 import { isExported } from '../shell/exported.js';
-import { shop } from '../shell/live.js';
+import { canOrder, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
 import { placeOrder, type OrderOptions } from './orders.js';
 
@@ -35,7 +35,7 @@ export function exampleOf(outcome: Outcome): Example {
   const name = ({ success: 'confirmed', failure: 'soldOut', timeout: chooseTimeout() } as const)[outcome];
   return {
     name,
-    isDisabled: !isExported && name !== 'recorded' && shop.value?.stage === undefined,
+    isDisabled: !isExported && name !== 'recorded' && !canOrder.value,
     place: () => placeOrder({ ...examples[name], protocol: chosenProtocol(), expected: outcome }),
   };
 }

@@ -101,8 +101,10 @@ async function settle(
     }
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    // After a timeout, the order may exist.
-    update(order, { outcome: order.outcome ?? 'failure', problem: error.code });
+    // After a timeout, or if the console has not responded, the order may exist.
+    const outcome = order.outcome ?? (error.code === 'console-unavailable' ? 'timeout' : 'failure');
+    const settledAfterMs = performance.now() - order.startedAtMs;
+    update(order, { outcome, problem: error.code, settledAfterMs });
   }
 }
 

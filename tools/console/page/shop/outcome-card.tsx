@@ -71,7 +71,7 @@ function Result({ order, isTimeout }: { readonly order: PageOrder; readonly isTi
       </p>
       <footer>
         {attempt?.status !== undefined && <span class="status">HTTP {attempt.status}</span>}
-        <Elapsed order={order} endMs={isTimeout ? timeout?.afterMs : order.settledAfterMs} />
+        <Elapsed order={order} endMs={isTimeout && timeout ? timeout.afterMs : order.settledAfterMs} />
         {orderId !== undefined && <Link to={messages}>{t.showTransaction} ▸</Link>}
       </footer>
     </>
@@ -101,7 +101,7 @@ function describeItems(items: PageOrder['items']): string {
 /** The time that the customer has waited. It keeps running until `endMs` is known. */
 function Elapsed({ order, endMs }: { readonly order: PageOrder; readonly endMs: number | undefined }) {
   const nowMs = useSignal(performance.now());
-  const isOpen = endMs === undefined && order.problem === undefined;
+  const isOpen = endMs === undefined;
   useEffect(() => {
     if (!isOpen) return undefined;
     const timer = setInterval(() => (nowMs.value = performance.now()), tickMs);

@@ -28,7 +28,10 @@ export function describeRemoteControl(console: () => ConsoleUnderTest): void {
       await page.locator('.grow[data-state=running] .scene.recorded').waitFor();
       await speaker.page.keyboard.press('PageDown');
       await page.locator('.grow[data-state=done] .price').waitFor();
-      expect(await page.locator('figure:not(.before) .callout').allTextContents()).toEqual(['0 % fail', 'down']);
+      expect(await page.locator('figure:not(.before) .callout').allTextContents()).toEqual([
+        '0 % fail',
+        'down',
+      ]);
       expect(await speaker.page.locator('.now').innerText()).toContain('step 6 of 15');
       await page.keyboard.press('PageDown');
       await speaker.page.getByText('step 7 of 15').waitFor();

@@ -1,3 +1,4 @@
+import type { CustomerCall } from '#protocols/trace/customer.js';
 import { classify, outcomeAfterUnknown, reportedAs, type ReportedOutcome } from '../errors/outcome.js';
 import type { Attempt } from './shop.js';
 
@@ -11,4 +12,14 @@ export type Outcome = ReportedOutcome;
 export function outcomeOf({ ended, status, code }: Attempt, earlier?: Outcome): Outcome {
   const ending = ended === 'unreachable' ? ({ loss: 'connect' } as const) : { status, code };
   return reportedAs[earlier === 'timeout' ? outcomeAfterUnknown(ending) : classify(ending).outcome];
+}
+
+/** Returns an attempt as the diagram of its order draws it. */
+export function callOf(
+  request: CustomerCall['request'],
+  { status, servedBy, afterMs }: Attempt,
+  endedAtMs: number,
+  outcome: Outcome,
+): CustomerCall {
+  return { request, sentAtMs: endedAtMs - afterMs, endedAtMs, outcome, status, servedBy };
 }

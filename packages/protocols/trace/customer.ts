@@ -31,7 +31,10 @@ export function withCustomer(
   const answered = ordered.find((event) => event.process === entry.process && hasOutcome(event.what));
   const causeUs = (first === last && first.outcome !== 'timeout' ? (answered ?? entry) : entry).atUs;
   // Corrects a customer's clock that would put the request after its effects, or the response before its cause.
-  const skewUs = Math.min(entry.atUs - 2 - first.sentAtMs * 1000, Math.max(0, causeUs + 1 - last.endedAtMs * 1000));
+  const skewUs = Math.min(
+    entry.atUs - 2 - first.sentAtMs * 1000,
+    Math.max(0, causeUs + 1 - last.endedAtMs * 1000),
+  );
   const added: ProtocolEvent[] = [];
   let nowUs = 0;
   const add = (process: string, what: What, atMs = 0): number => {

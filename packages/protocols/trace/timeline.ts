@@ -37,7 +37,8 @@ export function timelineOf(events: readonly ProtocolEvent[]): TimelineEntry[] {
     const pause = { kind: 'pause', us, isCustomerWaiting } as const;
     const { step } = entry;
     const actors = step.kind === 'local' ? [step.event.process] : [step.message.from, step.message.to];
-    if (actors.includes(customer)) isCustomerWaiting = step.kind !== 'local' && step.message.from === customer;
+    if (actors.includes(customer))
+      isCustomerWaiting = step.kind !== 'local' && step.message.from === customer;
     const marked = { ...entry, lostTo: receiverOfLostResponse(step, events) };
     // The time that the customer takes before asking again says nothing about the shop.
     const isIdle = actors[0] === customer && isCustomerWaiting;

@@ -1,5 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { historyLimits, type Conditions, type Period, type Ranking, type Sample } from '#contract/console/balancing.js';
+import {
+  historyLimits,
+  type Conditions,
+  type Period,
+  type Ranking,
+  type Sample,
+} from '#contract/console/balancing.js';
 import { sumOf } from '#contract/console/latencies.js';
 import { addTallies, emptyTally, figuresOf, type Tally } from './tally.js';
 

@@ -14,7 +14,12 @@ test("explains as many reported requests as this process has sent to the shop's 
     await shop.call({ method: 'GET', path: '/api/products/MUG-BLU-1' });
     await shop.call({ method: 'POST', path: '/api/accounts', body: {} });
     await shop.call({ method: 'GET', path: '/control/topology' });
-    expect([own.explain(1), own.explain(1), own.explain(0), own.explain(1)]).toEqual([true, true, true, false]);
+    expect([own.explain(1), own.explain(1), own.explain(0), own.explain(1)]).toEqual([
+      true,
+      true,
+      true,
+      false,
+    ]);
   } finally {
     stop();
     server.closeAllConnections();

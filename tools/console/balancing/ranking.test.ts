@@ -79,7 +79,12 @@ test.each([
 });
 
 test('the sentence calls a lucky split luck', () => {
-  const { settings, sentence } = rankAll(roundRobin, times(2, 'ip-hash', 30), round('consistent-hash', 70), randomTwo);
+  const { settings, sentence } = rankAll(
+    roundRobin,
+    times(2, 'ip-hash', 30),
+    round('consistent-hash', 70),
+    randomTwo,
+  );
   expect(settings.map(({ note }) => note)).toEqual(['best', undefined, 'lucky', 'unlucky']);
   expect(sentence.en).toMatch(/^random-two wins.* ip-hash cannot see load: the low share was luck\.$/);
   expect(sentence.zh).toContain('运气');
@@ -93,8 +98,14 @@ test('a hash is luck only in the layer that chooses the slow instance', () => {
 });
 
 test('too little load is no tie', () => {
-  const light = [roundRobin, round('least-conn', 48)].map((one) => ({ ...one, tally: { ...one.tally, durationMs: 33_000 } }));
-  expect(rankAll(light)).toMatchObject({ verdict: 'underloaded', sentence: { en: expect.stringMatching(/^Cannot tell/) } });
+  const light = [roundRobin, round('least-conn', 48)].map((one) => ({
+    ...one,
+    tally: { ...one.tally, durationMs: 33_000 },
+  }));
+  expect(rankAll(light)).toMatchObject({
+    verdict: 'underloaded',
+    sentence: { en: expect.stringMatching(/^Cannot tell/) },
+  });
 });
 
 test('fast failures do not win against slow responses', () => {

@@ -153,7 +153,10 @@ function toCandidate(
   const calls = conditions.load?.scenario === 'order' || hasCalls ? maxCallsPerOrder : 1;
   // nginx chooses only the instance that takes an order. The other instances get their part over gRPC.
   const isBehindOrder = calls > 1 && faulty.some(({ service }) => service !== 'order');
-  const isHashed = isSplitByHash(isBehindOrder ? conditions.balancing?.grpc : conditions.strategy, conditions);
+  const isHashed = isSplitByHash(
+    isBehindOrder ? conditions.balancing?.grpc : conditions.strategy,
+    conditions,
+  );
   const luck = isHashed ? luckOf(faultyShare, conditions, faulty, instances) : undefined;
   const setting: RankedSetting = {
     conditions,

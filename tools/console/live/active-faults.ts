@@ -48,6 +48,11 @@ export function listFaults({ faults, members, clusters, pauses, disturbances }: 
       })),
     ...pauses,
     ...disturbances.map(toFault),
-    ...drained.map(({ name }) => ({ id: `drain ${name}`, what: 'drain', verb: 'drain' as const, where: name })),
+    ...drained.map(({ name }) => ({
+      id: `drain ${name}`,
+      what: 'drain',
+      verb: 'drain' as const,
+      where: name,
+    })),
   ];
 }

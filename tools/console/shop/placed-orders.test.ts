@@ -22,14 +22,26 @@ describe('the orders that a console has placed', () => {
     const first = { request: 'order', sentAtMs: 2_995, endedAtMs: 3_000, outcome: 'timeout', status: 202 };
     placed.attemptEnded(order.key, pending);
     expect(placed.latest()).toEqual([
-      { gid, atMs: 1_000, stage: 10, items: order.items, protocol: '2pc', outcome: 'timeout', calls: [first] },
+      {
+        gid,
+        atMs: 1_000,
+        stage: 10,
+        items: order.items,
+        protocol: '2pc',
+        outcome: 'timeout',
+        calls: [first],
+      },
     ]);
 
     nowMs += 500;
     placed.attemptEnded(order.key, confirmed);
     nowMs += 500;
     placed.attemptEnded(order.key, confirmed);
-    expect(placed.find(gid)).toMatchObject({ outcome: 'success', waitedMs: 2_500, calls: [first, { request: 'retry', endedAtMs: 3_500, outcome: 'success' }] });
+    expect(placed.find(gid)).toMatchObject({
+      outcome: 'success',
+      waitedMs: 2_500,
+      calls: [first, { request: 'retry', endedAtMs: 3_500, outcome: 'success' }],
+    });
   });
 
   it('counts the wait from the first attempt of an order', () => {

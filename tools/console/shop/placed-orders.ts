@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache';
-import { outcomeOf } from '#contract/console/attempt-outcome.js';
+import { callOf, outcomeOf } from '#contract/console/attempt-outcome.js';
 import type { Attempt, PlaceOrder } from '#contract/console/shop.js';
 import type { PlacedOrder } from '#contract/console/theatre.js';
 
@@ -39,10 +39,9 @@ export class PlacedOrders {
     if (attempt.orderId !== undefined) order.gid = attempt.orderId;
     if (order.waitedMs !== undefined) return false;
     order.outcome = outcomeOf(attempt, order.outcome);
-    const { status, servedBy, afterMs } = attempt;
     const [endedAtMs, first] = [this.nowMs(), order.calls?.[0]];
-    const call = { sentAtMs: endedAtMs - afterMs, endedAtMs, outcome: order.outcome, status, servedBy };
-    order.calls = first ? [first, { request: 'retry', ...call }] : [{ request: 'order', ...call }];
+    const call = callOf(first ? 'retry' : 'order', attempt, endedAtMs, order.outcome);
+    order.calls = first ? [first, call] : [call];
     if (order.outcome !== 'timeout') order.waitedMs = endedAtMs - order.atMs;
     return order.outcome === 'success';
   }

@@ -14,7 +14,14 @@ export function recordingCalls(customer: CustomerSession, calls: CustomerCall[])
     const servedBy = answer.kind === 'answer' ? answer.servedBy : undefined;
     // A call that certainly had no effect is no timeout, and has no events.
     if (calls.length === 0 && answer.outcome === 'failure' && isWorthRetrying(answer)) return answer;
-    calls.push({ request, sentAtMs, endedAtMs: Date.now(), outcome: 'timeout', status: answer.status, servedBy });
+    calls.push({
+      request,
+      sentAtMs,
+      endedAtMs: Date.now(),
+      outcome: 'timeout',
+      status: answer.status,
+      servedBy,
+    });
     return answer;
   };
   return Object.assign(Object.create(customer) as CustomerSession, { call });

@@ -30,7 +30,10 @@ export interface TracedOrder {
   readonly calls?: readonly CustomerCall[];
 }
 
-const knownOutcomes: Partial<Record<PlacedOrder['outcome'], CustomerCall['outcome']>> = { CONFIRMED: 'success', REJECTED: 'failure' };
+const knownOutcomes: Partial<Record<PlacedOrder['outcome'], CustomerCall['outcome']>> = {
+  CONFIRMED: 'success',
+  REJECTED: 'failure',
+};
 
 const traceTtlMs = 120_000;
 const onceTtlMs = 60_000;

@@ -62,7 +62,9 @@ export function drawArchitecture(plan: StagePlan, options: PictureOptions): Shap
   const placement = place(architecture, direction, minHeight);
   const former = before && newFormer(arrange(before, texts.visitors));
   const width = pictureWidths[direction];
-  const avoided = placement.parts.filter(({ part }) => callout?.despite?.parts.includes(part.id)).map(({ box }) => box);
+  const avoided = placement.parts
+    .filter(({ part }) => callout?.despite?.parts.includes(part.id))
+    .map(({ box }) => box);
   return shape('svg', { viewBox: `0 0 ${width} ${placement.height}`, role: 'img', class: 'architecture' }, [
     shape('title', {}, [texts.title]),
     ...drawFrames(architecture, placement, texts.machine),
@@ -170,19 +172,26 @@ function drawCallout(callout: Callout | undefined, { parts, height, direction }:
   ];
 }
 
-function drawLink({ from, to, kind }: Link, placement: Placement, isNew: boolean, avoided: readonly Box[]): Shape[] {
+function drawLink(
+  { from, to, kind }: Link,
+  placement: Placement,
+  isNew: boolean,
+  avoided: readonly Box[],
+): Shape[] {
   const endOf = (name: string): Box => {
     const boxes = boxesOf(placement, name === services ? servicesIn(placement) : [name]);
     const isFramed = boxes.length > 1 && (name === services || name === 'postgres');
     return isFramed ? enlarge(around(boxes), framePadding) : around(boxes);
   };
   const targets = kind === 'choice' ? boxesOf(placement, servicesIn(placement)) : [endOf(to)];
-  return targets.filter((target) => !avoided.includes(target)).map((target) =>
-    shape('path', {
-      d: connect(endOf(from), target, kind, placement),
-      class: `link ${kind}${isNew ? ' new' : ''}`,
-    }),
-  );
+  return targets
+    .filter((target) => !avoided.includes(target))
+    .map((target) =>
+      shape('path', {
+        d: connect(endOf(from), target, kind, placement),
+        class: `link ${kind}${isNew ? ' new' : ''}`,
+      }),
+    );
 }
 
 /** Height at which no picture of these stages changes its size. */

@@ -78,7 +78,11 @@ export function describeEvent(what: What): Description {
     case 'restarted':
       return { symbol: '○', text: 'restarts', style: 'good' };
     case 'knows':
-      return { symbol: what.outcome === 'timeout' ? '?' : '●', text: knowledge[what.outcome], style: 'strong' };
+      return {
+        symbol: what.outcome === 'timeout' ? '?' : '●',
+        text: knowledge[what.outcome],
+        style: 'strong',
+      };
     default:
       return assertNever(what);
   }

@@ -22,6 +22,12 @@ export function describeTimeout(
   const knew = `The customer waited ${duration(waitedMs)}, and could not tell whether the ${noun} had succeeded.`;
   if (shop === undefined) return [knew, `The shop has not finished the ${noun} yet.`];
   const [verb, after] = [shop.outcome === 'success' ? 'completed' : 'rejected', duration(shop.afterMs)];
-  const did = shop.afterMs < waitedMs ? `had already ${verb} it after ${after}` : `went on, and ${verb} it after ${after}`;
-  return [knew, `The shop ${did}. ${found === undefined ? 'The customer has not asked again.' : findings[found]}`];
+  const did =
+    shop.afterMs < waitedMs
+      ? `had already ${verb} it after ${after}`
+      : `went on, and ${verb} it after ${after}`;
+  return [
+    knew,
+    `The shop ${did}. ${found === undefined ? 'The customer has not asked again.' : findings[found]}`,
+  ];
 }

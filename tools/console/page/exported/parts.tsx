@@ -127,12 +127,7 @@ export function RecordedCheckout(): JSX.Element {
           ))}
         </select>
       </label>
-      <button
-        type="button"
-        class="primary"
-        disabled={name === undefined}
-        onClick={buy}
-      >
+      <button type="button" class="primary" disabled={name === undefined} onClick={buy}>
         {shopTexts().buy(money(totalMinor.value))}
       </button>
     </>
@@ -155,7 +150,9 @@ export function RecordedSales({ stage, step }: RecordedSalesProps): JSX.Element 
   const seconds = step === undefined ? 0 : Math.ceil((durationOf(step) + betweenStepsMs) / 1_000);
   const elapsedMs = useElapsedMs(step !== undefined, seconds * 1_000);
   // A remote control can skip to the end of the step.
-  const atSeconds = step?.phases.every(({ state }) => state === 'done') ? seconds : Math.floor(elapsedMs / 1_000);
+  const atSeconds = step?.phases.every(({ state }) => state === 'done')
+    ? seconds
+    : Math.floor(elapsedMs / 1_000);
   const [before, after] = step === undefined ? [] : shopRecording.sales.slice(step.from - 1);
   const sales =
     before && after ? replaySales(before, after, seconds, atSeconds) : shopRecording.sales[stage - 1];

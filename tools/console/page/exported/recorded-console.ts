@@ -1,5 +1,6 @@
 /** Stands in for the console's server in an exported page: it answers the same calls from recordings. */
 import { batch } from '@preact/signals';
+import { callOf, outcomeOf } from '#contract/console/attempt-outcome.js';
 import {
   talkOrders,
   type ExportedData,
@@ -10,6 +11,7 @@ import {
   type TalkOrderName,
 } from '#contract/console/exported.js';
 import type { Attempt, PlaceOrder } from '#contract/console/shop.js';
+import type { RecordedOrder } from '#contract/console/theatre.js';
 import recorded from '../recorded/shop.json' with { type: 'json' };
 import recordedSplitBrain from '../recorded/split-brain.json' with { type: 'json' };
 import { parameter, path } from '../shell/address.js';
@@ -39,7 +41,7 @@ export async function answer(method: string, address: string, body: unknown): Pr
 
 function read(address: string): unknown {
   const { plans, evolution, labs } = exportedData;
-  const orders = Object.values(shopRecording.orders).map(({ order }) => order);
+  const orders = Object.values(shopRecording.orders).map(withCalls);
   const [, experiment] = /^\/api\/stages\/recording\/(.+)/.exec(address) ?? [];
   if (experiment !== undefined) return evolution.runs.filter((run) => run.experiment === experiment);
   const order = orders.find(({ gid }) => address === `/api/orders/${gid}/events`);
@@ -52,6 +54,18 @@ function read(address: string): unknown {
     '/api/shop/invariants': shopRecording.invariants,
     '/api/orders': orders.flatMap(({ placed }) => placed ?? []),
   }[address];
+}
+
+/** A recording without the customer's calls has their times: the start, the length of each attempt, and the whole wait. */
+function withCalls({ order, attempts }: ShopRecording['orders'][TalkOrderName]): RecordedOrder {
+  const { placed } = order;
+  if (placed?.waitedMs === undefined || placed.calls !== undefined) return order;
+  const { atMs, waitedMs, outcome } = placed;
+  const [first, last] = [attempts[0], attempts.at(-1)];
+  if (first === undefined || last === undefined) return order;
+  const calls = [callOf('order', first, atMs + first.afterMs, outcomeOf(first))];
+  if (last !== first) calls.push(callOf('retry', last, atMs + waitedMs, outcome));
+  return { ...order, placed: { ...placed, calls } };
 }
 
 export function findRecordedOrder(wanted: TalkOrder): TalkOrderName | undefined {

@@ -28,10 +28,11 @@ export function RecordedLoad(): JSX.Element {
   }, [played]);
   return (
     <div class="load-actions">
-    {!isExported && <RecordingMark recordedAt={loadRecording.recordedAt} reason="asked" />}
-    <button type="button" class="primary" onClick={() => setPlayed(hasEnded ? 1 : updates.length)}>
-      {hasEnded ? texts().replay : texts().skip}
-    </button>
-{!isExported && <RecordingButton />}</div>
+      {!isExported && <RecordingMark recordedAt={loadRecording.recordedAt} reason="asked" />}
+      <button type="button" class="primary" onClick={() => setPlayed(hasEnded ? 1 : updates.length)}>
+        {hasEnded ? texts().replay : texts().skip}
+      </button>
+      {!isExported && <RecordingButton />}
+    </div>
   );
 }

@@ -27,7 +27,9 @@ export function LabPage({ kind }: { readonly kind: RunKind }) {
     <div class="lab">
       <LabHeader {...t} />
       <RunControls kind={kind} names={t}>
-        {hasRecording(kind.id) && <RecordingButton isFirst={!activeRun.value && reasonAgainst(kind) !== undefined} />}
+        {hasRecording(kind.id) && (
+          <RecordingButton isFirst={!activeRun.value && reasonAgainst(kind) !== undefined} />
+        )}
         {['balancing', 'load'].includes(kind.id) && <StrategiesLink />}
       </RunControls>
       {recorded !== undefined && !isExported && (

@@ -3,7 +3,17 @@ import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import type { LiveLoad } from '#contract/console/balancing.js';
 import { clientStrategies, frontDoorStrategies } from '#protocols/balancing/strategy.js';
-import { change, isLocked, isReplayed, pendingCalls, pendingLoad, problem, save, stop, type ViewProps } from './store.js';
+import {
+  change,
+  isLocked,
+  isReplayed,
+  pendingCalls,
+  pendingLoad,
+  problem,
+  save,
+  stop,
+  type ViewProps,
+} from './store.js';
 import { texts } from './texts.js';
 
 const rates = [10, 20, 50, 100, 200, 500, 1_000];

@@ -16,7 +16,14 @@ export function RankingChart({ ranking: { settings, slowLimitMs }, tour }: Chart
   const all = settings.map(({ conditions }) => conditions);
   const faulty = [...new Set(all[0]?.faults.map(({ name }) => name))].join(', ');
   const fullShare = Math.max(0.5, ...settings.map(({ badShare }) => badShare));
-  const heads = [t.strategy, t.bad(slowLimitMs), ...(faulty ? [t.queueAt(faulty), t.itsShare] : []), t.mean, 'p99', t.rounds];
+  const heads = [
+    t.strategy,
+    t.bad(slowLimitMs),
+    ...(faulty ? [t.queueAt(faulty), t.itsShare] : []),
+    t.mean,
+    'p99',
+    t.rounds,
+  ];
   return (
     <Table class={faulty ? 'ranking has-fault' : 'ranking'} label={t.heading} heads={heads}>
       {settings.map(({ conditions, badShare, queued, faultyShare, meanMs, p99Ms, rounds, ...setting }) => {

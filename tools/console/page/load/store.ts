@@ -83,7 +83,9 @@ export function useUpdates(): void {
     const visit = { hasLeft: false };
     latestVisit = visit;
     const isNeeded = (): boolean =>
-      visit === latestVisit && !isShowingRecording() && (!visit.hasLeft || liveView.value?.control === 'changed');
+      visit === latestVisit &&
+      !isShowingRecording() &&
+      (!visit.hasLeft || liveView.value?.control === 'changed');
     // A browser may keep the connections of a page that waits in its back-forward cache.
     const close = (): void => stream.abort();
     const follow = async (): Promise<void> => {

@@ -17,7 +17,10 @@ const texts = translations<{
       ['O, S, F, N', 'keep it down, make it slow or fail, or delay its network'],
       ['H', 'end all faults'],
       ['.', 'present: large type, without the navigation; Esc ends it'],
-      ['Page ↓, Page ↑', 'go through a talk, also with a remote control; Page ↓ takes a step of the growth first'],
+      [
+        'Page ↓, Page ↑',
+        'go through a talk, also with a remote control; Page ↓ takes a step of the growth first',
+      ],
       ['C', 'the ranges and conditions of the figures on a slide'],
       ['B', 'black screen'],
       ['T, L', 'change the colours, the language'],

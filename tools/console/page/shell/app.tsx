@@ -14,7 +14,8 @@ import { isExported } from './exported.js';
 
 const texts = translations(
   {
-    disconnected: 'The console does not respond. The page shows the last state. If the shop was stopped, start it again:',
+    disconnected:
+      'The console does not respond. The page shows the last state. If the shop was stopped, start it again:',
     noShop: 'No shop responds. Start one in a terminal:',
   },
   {

@@ -58,7 +58,10 @@ export function Screen() {
         <ul class="onward">
           {Object.entries(texts().onward).map(([address, [reader, link]]) => (
             <li key={address}>
-              <b>{reader}</b> <Link to={address === '/load' && !isOperator.value ? '/load?recording' : address}>{link} ▸</Link>
+              <b>{reader}</b>{' '}
+              <Link to={address === '/load' && !isOperator.value ? '/load?recording' : address}>
+                {link} ▸
+              </Link>
             </li>
           ))}
         </ul>

@@ -11,7 +11,9 @@ interface RecordedComparison extends Pick<Comparison, 'name' | 'condition' | 'ra
   /** The CPU load of the busiest machine before the step. */
   readonly busyPercent?: number;
 }
-export type Figures = Partial<Pick<Evolution, 'matrix' | 'stages' | 'runs'> & { comparisons: RecordedComparison[] }>;
+export type Figures = Partial<
+  Pick<Evolution, 'matrix' | 'stages' | 'runs'> & { comparisons: RecordedComparison[] }
+>;
 export type Side = Partial<RecordedShop> & { readonly stage: number; readonly value: number | null };
 
 /** The shop before and after a step. A step that buys speed has a `ratio`, and any other step a `row` of the matrix. */
@@ -80,7 +82,9 @@ export function fillFigures(text: string, recording: Figures): string {
     if (processes && kind === 'processes') return String(processes);
     const row = recording.matrix?.find(({ id }) => id === kind.replace('requests:', ''));
     if (kind.startsWith('requests:')) {
-      const run = recording.runs?.find((one) => one.experiment === row?.experiment && one.stage === Number(key));
+      const run = recording.runs?.find(
+        (one) => one.experiment === row?.experiment && one.stage === Number(key),
+      );
       return run?.course ? String(sumOf(Object.values(run.course.outcomes).flat())) : placeholder;
     }
     const cell = row?.cells.find(({ stage, rating }) => stage === Number(key) && rating !== 'doubtful');

@@ -73,7 +73,12 @@ export function Diagram(props: DiagramProps) {
         .filter(({ kind }) => kind === 'wait')
         .map(({ y }) => (
           <g key={y} class={`step timeout ${current !== undefined && current.y < y ? 'future' : 'past'}`}>
-            <text class="label" x={round((layout.lanesX[0] ?? 0) + font)} y={round(y + font * 0.35)} font-size={font}>
+            <text
+              class="label"
+              x={round((layout.lanesX[0] ?? 0) + font)}
+              y={round(y + font * 0.35)}
+              font-size={font}
+            >
               {texts().waits}
             </text>
           </g>

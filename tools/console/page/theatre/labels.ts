@@ -82,7 +82,11 @@ export const chineseLabels: LabelWords = {
   rejects: (message, code) => `拒绝 ${message}：${code}`,
   faults: chineseFaults,
   requests: { order: ['下单'], retry: ['用同一个幂等键重试', '重试'], 'look-up': ['查询'] },
-  knows: { timeout: '超时：成功还是失败？顾客无从分辨', success: '现在顾客知道了：成功', failure: '现在顾客知道了：失败' },
+  knows: {
+    timeout: '超时：成功还是失败？顾客无从分辨',
+    success: '现在顾客知道了：成功',
+    failure: '现在顾客知道了：失败',
+  },
   takesOver: '接管',
   alone: { committed: '自行提交', aborted: '自行中止' },
   diverged: '分支不一致',

@@ -144,7 +144,11 @@ export function layOutSteps(picture: Picture, sizes: Sizes, labelsOf: LabelsOf):
   const rowsY = picture.rows.map((row, index) => {
     const y = (index + 0.5) * sizes.rowHeight;
     if (row.kind === 'pause') {
-      notes.push({ y, text: `⋮ ${(row.us / 1e6).toFixed(1)} s`, kind: row.isCustomerWaiting ? 'wait' : 'pause' });
+      notes.push({
+        y,
+        text: `⋮ ${(row.us / 1e6).toFixed(1)} s`,
+        kind: row.isCustomerWaiting ? 'wait' : 'pause',
+      });
       return y;
     }
     const placed = placeStep(row, { y1: y, y2: y, lanesX, sizes, labels: labelsOf(row) });

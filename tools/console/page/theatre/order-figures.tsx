@@ -33,7 +33,7 @@ export function OrderFigures({ order, isBeside }: OrderFiguresProps) {
       </li>
       {order.isRecorded && <li>{t.recorded(dateOf(order))}</li>}
       {/* The summary of a timeout has both times. */}
-{timeoutOf(order.events) && !isBeside ? undefined : order.waitedMs !== undefined ? (
+      {timeoutOf(order.events) && !isBeside ? undefined : order.waitedMs !== undefined ? (
         <li>{t.waited(duration(order.waitedMs))}</li>
       ) : (
         outcomeAfterMs !== undefined && <li>{t.known(duration(outcomeAfterMs))}</li>

@@ -150,8 +150,18 @@ function stepRow(entry: StepEntry, number: number, find: FindLane): StepRow | un
     const mark = markOf(step.event.what);
     const to = entry.lostTo === undefined ? undefined : find(entry.lostTo);
     if (to === undefined || to === lane) return { ...base, lane, arrow: undefined, mark };
-    const ends = { from: step.event.process, to: entry.lostTo ?? '', sentAtUs: step.atUs, receivedAtUs: undefined };
-    return { ...base, lane, arrow: { from: lane, to, ending: 'broken', message: { ...ends, text: '' } }, mark };
+    const ends = {
+      from: step.event.process,
+      to: entry.lostTo ?? '',
+      sentAtUs: step.atUs,
+      receivedAtUs: undefined,
+    };
+    return {
+      ...base,
+      lane,
+      arrow: { from: lane, to, ending: 'broken', message: { ...ends, text: '' } },
+      mark,
+    };
   }
   const { message } = step;
   const [from, to] = [find(message.from), find(message.to)];

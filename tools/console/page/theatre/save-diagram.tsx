@@ -84,7 +84,9 @@ function SavedDiagram({ order }: { readonly order: ShownOrder }) {
           <Diagram {...props} />
         </g>
         {truths.map((truth, line) => (
-          <text key={truth} class="truth" y={bottom + line * rowHeight} font-size={font}>{truth}</text>
+          <text key={truth} class="truth" y={bottom + line * rowHeight} font-size={font}>
+            {truth}
+          </text>
         ))}
         <text class="time caption" x={0} y={height - 2 * margin} font-size={font}>
           {title} · {texts().recorded(dateOf(order))} · {order.gid}

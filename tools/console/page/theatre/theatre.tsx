@@ -41,7 +41,11 @@ export function Theatre({ orders, isOpen }: TheatreProps) {
         <ToldSteps pictures={pictures} timeouts={orders.map(({ events }) => timeoutOf(events))} />
         <Controls count={Math.max(0, ...pictures.map(({ steps }) => steps.length))} />
         <div class="outcomes">
-          {retry && (<button type="button" class="primary" onClick={retry}>{shopTexts().retry}</button>)}
+          {retry && (
+            <button type="button" class="primary" onClick={retry}>
+              {shopTexts().retry}
+            </button>
+          )}
           {orders.map((order) => (
             <OrderFigures key={order.gid} order={order} isBeside={isBeside} />
           ))}

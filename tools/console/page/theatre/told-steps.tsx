@@ -52,8 +52,10 @@ function ToldStep({ picture, timeout, isAlone }: ToldStepProps) {
       </b>{' '}
       {emphasise(tellStep(picture, selected, sentences()), names)}
       {what?.kind === 'fault' && (
-<small class="failpoint muted">{texts().failpoint} <code>{what.point}</code></small>
-)}
+        <small class="failpoint muted">
+          {texts().failpoint} <code>{what.point}</code>
+        </small>
+      )}
     </p>
   );
 }
@@ -72,10 +74,14 @@ function Summary({ picture, timeout, isAlone }: ToldStepProps) {
   const turns = steps.filter(isTurn).slice(0, maxTurns);
   return (
     <div>
-      {timeout ? <TimeoutSummary timeout={timeout} /> : (<p>
-        {texts().overview(steps.length, duration((endUs - startUs) / 1_000))}
-        {isAlone && sentences().space + texts().keys}
-      </p>)}
+      {timeout ? (
+        <TimeoutSummary timeout={timeout} />
+      ) : (
+        <p>
+          {texts().overview(steps.length, duration((endUs - startUs) / 1_000))}
+          {isAlone && sentences().space + texts().keys}
+        </p>
+      )}
       {isAlone && (
         <p class="turns">
           {turns.map((turn) => (

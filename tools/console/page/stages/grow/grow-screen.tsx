@@ -122,16 +122,13 @@ function Buttons({ to, scene: { state, isBusy, recordingReason, skipRecording } 
         </button>
       )}
       {!isDone && !isAsked && !isOnlyRecorded && (
-        <button
-          type="button"
-          class="primary"
-          disabled={isBusy || !canAsk}
-          onClick={grow}
-        >
+        <button type="button" class="primary" disabled={isBusy || !canAsk} onClick={grow}>
           {isBusy ? t.growing : t.grow(to)}
         </button>
       )}
-      {(isDone || isAsked) && planOf(to + 1) !== undefined && <Link to={`/grow/${to + 1}`}>{t.next(to + 1)}</Link>}
+      {(isDone || isAsked) && planOf(to + 1) !== undefined && (
+        <Link to={`/grow/${to + 1}`}>{t.next(to + 1)}</Link>
+      )}
     </div>
   );
 }

@@ -50,7 +50,10 @@ export function useScene(to: number): ShownScene {
   const recordingReason = step && reasonFor(live, asked?.refusal !== undefined, isSlow);
   const atMs = useElapsedMs(recordingReason !== undefined, step === undefined ? 0 : durationOf(step));
   const [isSkipped, setSkipped] = useState(false);
-  const scene = step !== undefined && recordingReason !== undefined ? recordedScene(step, isSkipped ? Infinity : atMs) : live;
+  const scene =
+    step !== undefined && recordingReason !== undefined
+      ? recordedScene(step, isSkipped ? Infinity : atMs)
+      : live;
   const problem = asked?.refusal ?? (live.state === 'failed' ? run?.error : undefined);
   return { ...scene, recordingReason, isBusy, problem, skipRecording: () => setSkipped(true) };
 }

@@ -10,12 +10,15 @@ export const english: Sentences = {
   customer: {
     asks: {
       order: (to) => `The customer sends an order to ${to}, and waits.`,
-      retry: (to) => `The customer sends the order again, to ${to}. It has the same key, so it cannot be charged twice.`,
+      retry: (to) =>
+        `The customer sends the order again, to ${to}. It has the same key, so it cannot be charged twice.`,
       'look-up': (to) => `The customer asks ${to} what has become of the order.`,
     },
-    response: (from, response) => `${from} responds to the customer with HTTP ${response.replace(' ', ': the outcome is ')}.`,
+    response: (from, response) =>
+      `${from} responds to the customer with HTTP ${response.replace(' ', ': the outcome is ')}.`,
     knows: {
-      timeout: 'This is a timeout: the order may have succeeded or failed, and the customer cannot tell which.',
+      timeout:
+        'This is a timeout: the order may have succeeded or failed, and the customer cannot tell which.',
       success: 'Now the customer knows that the first order has succeeded. There is no second order.',
       failure: 'Now the customer knows that the order has failed.',
     },

@@ -118,12 +118,16 @@ describe('a link to a screen of the exported console', () => {
     },
   );
 
-  it('draws the customer of a recorded timeout, and both truths', async () => {
-    const { page } = watched;
-    await page.goto(`${url}#/orders?recording=response-is-lost`);
-    await page.getByText('retry with the same key').waitFor();
-    expect(await page.locator('.truths').innerText()).toMatch(/could not tell.*had already completed/s);
-  });
+  it.each(['/orders?recording=response-is-lost', '/orders/latest?fault=lost-response'])(
+    'draws the customer of a timeout, and both truths, at %s',
+    async (address) => {
+      const { page } = watched;
+      await page.goto('about:blank');
+      await page.goto(`${url}#${address}`);
+      await page.getByText('retry with the same key').waitFor();
+      expect(await page.locator('.truths').innerText()).toMatch(/could not tell.*had already completed/s);
+    },
+  );
 
   it('replays the comparison of the strategies', async () => {
     const { page } = watched;

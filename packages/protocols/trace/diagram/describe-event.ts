@@ -39,14 +39,7 @@ export function describeEvent(what: What): Description {
         style: 'strong',
       };
     case 'no-response':
-      return {
-        symbol: what.outcome === 'timeout' ? '?' : '✗',
-        text:
-          what.outcome === 'timeout'
-            ? `timeout: ${what.from} did not respond to ${what.message}, its outcome is unknown`
-            : `failure: ${what.message} did not reach ${what.from}`,
-        style: 'bad',
-      };
+      return describeMissingResponse(what);
     case 'turned-away':
       return { symbol: '⊘', text: `rejects ${what.message} from ${what.from}: ${what.code}`, style: 'bad' };
     case 'fault':
@@ -86,6 +79,20 @@ export function describeEvent(what: What): Description {
     default:
       return assertNever(what);
   }
+}
+
+function describeMissingResponse({
+  outcome,
+  from,
+  message,
+}: Extract<What, { kind: 'no-response' }>): Description {
+  return outcome === 'timeout'
+    ? {
+        symbol: '?',
+        text: `timeout: ${from} did not respond to ${message}, its outcome is unknown`,
+        style: 'bad',
+      }
+    : { symbol: '✗', text: `failure: ${message} did not reach ${from}`, style: 'bad' };
 }
 
 function describeConsensus({ step, number, value }: ConsensusStep): Description {

@@ -27,12 +27,12 @@ export function RecordedLoad(): JSX.Element {
     return () => clearTimeout(timer);
   }, [played]);
   return (
-    <div class="load-actions">
+    <>
       {!isExported && <RecordingMark recordedAt={loadRecording.recordedAt} reason="asked" />}
       <button type="button" class="primary" onClick={() => setPlayed(hasEnded ? 1 : updates.length)}>
         {hasEnded ? texts().replay : texts().skip}
       </button>
       {!isExported && <RecordingButton />}
-    </div>
+    </>
   );
 }

@@ -43,7 +43,9 @@ export function Screen(): JSX.Element {
     <div class="live-load">
       <header>
         <h1>{t.heading}</h1>
-        {isReplayed.value ? <RecordedLoad /> : view && <Actions view={view} />}
+        <div class="load-actions">
+          {isReplayed.value ? <RecordedLoad /> : view && <Actions view={view} />}
+        </div>
       </header>
       {view === undefined ? (
         <p class="muted">{t.waiting}</p>
@@ -83,10 +85,10 @@ export function Screen(): JSX.Element {
 /** A visitor cannot compare strategies, and before stage 10 an operator can only send load. */
 function Actions({ view }: ViewProps): JSX.Element {
   return (
-    <div class="load-actions">
+    <>
       {(isLocked.value || view.conditions.balancing === undefined) && <RecordingButton isFirst />}
       {!isLocked.value && <LoadControls view={view} />}
-    </div>
+    </>
   );
 }
 

@@ -45,6 +45,7 @@ export function Diagram(props: DiagramProps) {
   const { layout, width, font, rowHeight, step, title, near } = props;
   const drawn = layout.steps.filter(({ y, line }) => y > near.top && (line?.y1 ?? y) < near.bottom);
   const current = step === undefined ? undefined : layout.steps[step - 1];
+  const isAhead = (y: number): boolean => current !== undefined && current.y < y;
   return (
     <svg class="space-time" width={width} height={Math.ceil(layout.height)} role="img" aria-label={title}>
       {current !== undefined && (
@@ -72,7 +73,7 @@ export function Diagram(props: DiagramProps) {
       {layout.notes
         .filter(({ kind }) => kind === 'wait')
         .map(({ y }) => (
-          <g key={y} class={`step timeout ${current !== undefined && current.y < y ? 'future' : 'past'}`}>
+          <g key={y} class={`step timeout ${isAhead(y) ? 'future' : 'past'}`}>
             <text
               class="label"
               x={round((layout.lanesX[0] ?? 0) + font)}

@@ -7,31 +7,36 @@ import type { EndEvent } from './streams.js';
 /** Route that may serve stale data. Its handler rejects the request if there is none. */
 const degradable = '/api/products/:sku';
 
-/** Rejects requests during an overload, before their bodies are read. */
-export function admitRequests(
-  fastify: FastifyInstance,
+/** Rejects a request during an overload, before its body is read. @returns whether the request may go on */
+export function admitRequest(
+  request: FastifyRequest,
+  reply: FastifyReply,
   admission: Admission,
   metrics: Metrics,
   endEvent: EndEvent = 'close',
-): void {
-  const refuse = (kind: 'order' | 'read', reply: FastifyReply): void => {
+): boolean {
+  const { url: route = '' } = request.routeOptions;
+  const kind = kindOf(request.method, route);
+  if (kind === undefined) return true;
+  if (kind === 'order' ? admission.orders.isFull : admission.reads.isFull && route !== degradable) {
     const problem = admission.refusal(kind);
     metrics.problems.inc({ code: problem.code });
     sendProblem(reply, problem);
-  };
+    return false;
+  }
+  // The handler counts orders, since an order may outlive its connection.
+  if (kind === 'read') reply.raw.once(endEvent, admission.enterRead());
+  return true;
+}
+
+/** Installs `admitRequest` on a server that has no `RequestLife`. */
+export function admitRequests(fastify: FastifyInstance, admission: Admission, metrics: Metrics): void {
   fastify.addHook('onRequest', (request, reply, next) => {
-    const kind = kindOf(request);
-    // The handler counts orders, since an order may outlive its connection.
-    if (kind === 'order' && admission.orders.isFull) return refuse(kind, reply);
-    if (kind !== 'read') return next();
-    if (admission.reads.isFull && request.routeOptions.url !== degradable) return refuse(kind, reply);
-    reply.raw.once(endEvent, admission.enterRead());
-    next();
+    if (admitRequest(request, reply, admission, metrics)) next();
   });
 }
 
-function kindOf({ method, routeOptions }: FastifyRequest): 'order' | 'read' | undefined {
-  const { url = '' } = routeOptions;
-  if (method === 'POST' && (url === '/api/orders' || url === '/api/transfers')) return 'order';
-  return method === 'GET' && url.startsWith('/api/') ? 'read' : undefined;
+function kindOf(method: string, route: string): 'order' | 'read' | undefined {
+  if (method === 'POST' && (route === '/api/orders' || route === '/api/transfers')) return 'order';
+  return method === 'GET' && route.startsWith('/api/') ? 'read' : undefined;
 }

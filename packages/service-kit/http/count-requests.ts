@@ -2,39 +2,61 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isServed } from '#contract/console/latencies.js';
 import { reportedAs } from '#contract/errors/outcome.js';
 import { branchPrefix } from '#contract/internal-paths.js';
+import type { Metrics } from '../metrics/metrics.js';
 import type { Traffic } from '../traffic/traffic.js';
-import { isInstanceFault } from '../traffic/work-tally.js';
-import { classifyReply } from './problem-filter.js';
-import { isAnswered, type EndEvent } from './streams.js';
+import { isInstanceFault, workTally } from '../traffic/work-tally.js';
+import { isWorkForCustomers } from './disturb-request.js';
+import { classifyReply, codeOfReply, shedReplies } from './problem-filter.js';
+import { isAnswered } from './streams.js';
 
-/** Counts the requests of the public API by their outcome. */
-export function countRequests(
-  fastify: FastifyInstance,
-  traffic: Traffic,
-  endEvent: EndEvent = 'close',
+/** Counts an answered request for Prometheus, for the ejection of instances, and for the comparison of versions. */
+export function countAnswer(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  metrics: Metrics,
+  tookMs: number,
 ): void {
-  fastify.addHook('onRequest', (request, reply, next) => {
-    if (request.url.startsWith('/api/')) {
-      const end = traffic.beginRequest();
-      reply.raw.once(endEvent, () => {
-        if (!isAnswered(reply.raw)) {
-          traffic.abandoned += 1;
-          return end('timeout');
-        }
-        const result = classifyReply(reply);
-        end(reportedAs[result.outcome], isServed(result));
-      });
-    }
+  const { method, routeOptions } = request;
+  const labels = { method, route: routeOptions.url ?? 'unmatched', status: String(reply.statusCode) };
+  metrics.httpServer.observe(labels, tookMs / 1_000);
+  if (isWorkForCustomers(request)) workTally.countStatus(reply.statusCode, codeOfReply.get(reply));
+  if (!shedReplies.has(reply)) countWork(request, reply, metrics.traffic, tookMs);
+}
+
+/** Counts an ended request of the public API by its outcome. @param end as returned by `traffic.beginRequest` */
+export function countOutcome(
+  reply: FastifyReply,
+  traffic: Traffic,
+  end: ReturnType<Traffic['beginRequest']>,
+): void {
+  if (!isAnswered(reply.raw)) {
+    traffic.abandoned += 1;
+    return end('timeout');
+  }
+  const result = classifyReply(reply);
+  end(reportedAs[result.outcome], isServed(result));
+}
+
+/** Installs `countOutcome` on a server that has no `RequestLife`. */
+export function countRequests(fastify: FastifyInstance, traffic: Traffic): void {
+  fastify.addHook('onRequest', ({ url }, reply, next) => {
+    const end = url.startsWith('/api/') ? traffic.beginRequest() : undefined;
+    if (end !== undefined) reply.raw.once('close', () => countOutcome(reply, traffic, end));
     next();
   });
 }
 
 /** Counts an answered request as work, if it belongs to the public API, or executes a branch at stage 9. */
-export function countWork({ method, url }: FastifyRequest, reply: FastifyReply, traffic: Traffic): void {
+export function countWork(
+  { method, url }: FastifyRequest,
+  reply: FastifyReply,
+  traffic: Traffic,
+  tookMs: number = reply.elapsedTime,
+): void {
   const isBranch = url.startsWith(branchPrefix);
   if (!isBranch && !url.startsWith('/api/')) return;
   const isOrder =
     (isBranch || (method === 'POST' && url === '/api/orders')) && [200, 201, 409].includes(reply.statusCode);
   const isFault = isInstanceFault(classifyReply(reply));
-  traffic.countWork(isFault ? 'failure' : isOrder ? 'order' : 'other', reply.elapsedTime);
+  traffic.countWork(isFault ? 'failure' : isOrder ? 'order' : 'other', tookMs);
 }

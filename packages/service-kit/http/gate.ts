@@ -1,6 +1,6 @@
 import { request as sendRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { GateChange } from '#contract/gate.js';
 
 /** Requests that read or change customers' data. Calls between the services pass, so that orders in flight can end. */
@@ -16,19 +16,19 @@ export class Gate {
   /** @param inFlight requests that have passed the gate, and have not ended */
   constructor(private readonly inFlight: () => number) {}
 
-  /** Must be the first hook, so that a waiting request uses none of its deadline and of the limits. */
-  guard(fastify: FastifyInstance): void {
-    fastify.addHook('onRequest', (request, reply, next) => {
-      if (this.current.state === 'open' || !gatedPaths.test(request.url)) return next();
-      const decide = (): void => {
-        const { current } = this;
-        if (request.raw.socket.destroyed) return;
-        if (current.state === 'open') next();
-        else if (current.state === 'closed') this.waiting.push(decide);
-        else forward(request.raw, reply.hijack().raw, current.port);
-      };
-      decide();
+  /** Calls `next` when the request may pass. Never calls it for a request that is forwarded. */
+  pass(request: FastifyRequest, reply: FastifyReply, next: () => void): void {
+    const { current } = this;
+    if (current.state === 'open' || !gatedPaths.test(request.url)) return next();
+    if (current.state === 'forwarding') return forward(request.raw, reply.hijack().raw, current.port);
+    this.waiting.push(() => {
+      if (!request.raw.socket.destroyed) this.pass(request, reply, next);
     });
+  }
+
+  /** Installs the gate on a server that has no `RequestLife`. */
+  guard(fastify: FastifyInstance): void {
+    fastify.addHook('onRequest', (request, reply, next) => this.pass(request, reply, next));
   }
 
   /** @returns whether the gate is still in this state, and for `closed` also has no request in flight */

@@ -3,45 +3,25 @@ import { NestFactory } from '@nestjs/core';
 import type { DynamicModule } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { Sessions } from '#database/consistency/sessions.js';
-import type { ProcessConfig } from '../config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
 import { isBuiltIn } from '#contract/service-names.js';
-import { requestFaults } from '../disturbances/request-faults.js';
-import { acceptCorrelationId, runInScope } from '../logging/correlation.js';
 import { NestLogger, type Logger } from '../logging/logger.js';
-import type { Metrics } from '../metrics/metrics.js';
-import type { Admission } from '../overload/admission.js';
-import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import { AddedServiceAdapter, answerWithProblems, ProcessRoutesAdapter } from './added-service.js';
-import { admitRequests } from './admission-hooks.js';
-import { workTally } from '../traffic/work-tally.js';
-import { countRequests, countWork } from './count-requests.js';
-import { countCustomerResults } from './customer-results.js';
 import { requireDeclaredRoutes } from './declared-routes.js';
-import { disturbRequest, isWorkForCustomers } from './disturb-request.js';
-import type { Gate } from './gate.js';
 import { acceptJsonBodies, bodyLimitBytes } from './json-body.js';
-import { codeOfReply, ProblemFilter, sendProblem, shedReplies } from './problem-filter.js';
-import { beginRequestReads, followRequestReads } from './reading-hooks.js';
-import { validationPipe } from './validation.js';
-import { guardWrites, withoutPromise } from './write-guard.js';
-import { startRequestSpan } from './request-span.js';
+import { ProblemFilter, sendProblem } from './problem-filter.js';
+import { RequestLife, type RequestLifeParts } from './request-life.js';
 import { followStreams } from './streams.js';
+import { validationPipe } from './validation.js';
+import { withoutPromise } from './write-guard.js';
 
 /**
  * Longer than nginx's timeout, so that this process never closes a connection on which nginx sends a request.
  */
 const keepAliveMs = 75_000;
 
-interface HttpAppParts {
-  readonly config: ProcessConfig;
+interface HttpAppParts extends RequestLifeParts {
   readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly databases: ContextDatabases | undefined;
-  readonly sessions: Sessions;
-  readonly admission: Admission;
-  readonly gate: Gate;
 }
 
 /** A service with global enhancers or middleware of its own. */
@@ -54,9 +34,10 @@ interface AddedService {
 /** The HTTP server of a process: Nest on Fastify, with problem details, correlation ids and metrics. */
 export async function createHttpApp(
   module: DynamicModule,
-  { config, logger, metrics, databases, sessions, admission, gate }: HttpAppParts,
+  parts: HttpAppParts,
   added?: AddedService,
 ): Promise<NestFastifyApplication> {
+  const { config, logger, metrics } = parts;
   const isAdded = !isBuiltIn(config.service);
   const problems = new ProblemFilter(
     logger,
@@ -80,17 +61,8 @@ export async function createHttpApp(
   });
   const fastify: FastifyInstance = adapter.getInstance<FastifyInstance>();
   requireDeclaredRoutes(fastify, config);
-  gate.guard(fastify);
   if (isAdded) followStreams(fastify);
-  const endEvent = isAdded ? 'settled' : 'close';
-  countRequests(fastify, metrics.traffic, endEvent);
-  countCustomerResults(fastify, metrics, endEvent);
-  observeRequests(fastify, config, metrics, problems, (request, reply) =>
-    beginRequestReads(request, reply, sessions, problems),
-  );
-  admitRequests(fastify, admission, metrics, endEvent);
-  followRequestReads(fastify, sessions, databases);
-  if (databases !== undefined) guardWrites(fastify, databases, metrics);
+  new RequestLife(parts, problems, isAdded ? 'settled' : 'close').install(fastify);
   acceptJsonBodies(fastify);
   if (added !== undefined && adapter instanceof AddedServiceAdapter) {
     const processApp = await createNestApp(added.processRoutes, new ProcessRoutesAdapter(fastify), logger);
@@ -111,41 +83,6 @@ async function createNestApp(
   const app = await NestFactory.create<NestFastifyApplication>(module, adapter, options);
   app.useGlobalPipes(validationPipe());
   return app;
-}
-
-/** Sets the scope of each request and the header X-Served-By, and measures the request. */
-function observeRequests(
-  fastify: FastifyInstance,
-  config: ProcessConfig,
-  metrics: Metrics,
-  problems: ProblemFilter,
-  begin: (request: FastifyRequest, reply: FastifyReply) => 'refused' | undefined,
-): void {
-  fastify.addHook('onRequest', (request, reply, next) => {
-    const { 'x-correlation-id': offered, traceparent } = request.headers;
-    const correlationId = acceptCorrelationId(offered?.toString(), traceparent?.toString());
-    const span = startRequestSpan(request, reply, correlationId);
-    void reply.header('X-Served-By', config.name).header('X-Correlation-Id', correlationId);
-    // Only services with users have the key that verifies this header.
-    if (config.secrets.sessionKey === undefined) delete request.headers['x-session'];
-    if (begin(request, reply) === 'refused') return;
-    const { requestReads } = request;
-    runInScope(
-      requestReads === undefined ? { correlationId, span } : { correlationId, span, requestReads },
-      requestFaults.isActive ? () => void disturbRequest(request, reply, problems, next) : next,
-    );
-  });
-  fastify.addHook('onResponse', (request, reply, next) => {
-    const labels = {
-      method: request.method,
-      route: request.routeOptions.url ?? 'unmatched',
-      status: String(reply.statusCode),
-    };
-    metrics.httpServer.observe(labels, reply.elapsedTime / 1000);
-    if (isWorkForCustomers(request)) workTally.countStatus(reply.statusCode, codeOfReply.get(reply));
-    if (!shedReplies.has(reply)) countWork(request, reply, metrics.traffic);
-    next();
-  });
 }
 
 /** Answers requests that are not valid HTTP in the usual format. */

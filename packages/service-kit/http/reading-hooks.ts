@@ -1,4 +1,4 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler } from 'fastify';
 import { bearerToken } from '../auth/secrets.js';
 import type { RequestReads } from '#database/consistency/request-reads.js';
 import type { Sessions } from '#database/consistency/sessions.js';
@@ -40,27 +40,29 @@ export function beginRequestReads(
   }
 }
 
-/**
- * Rejects a session whose writes are lost. Adds response headers with the server, the age of the data, and
- * the session.
- */
-export function followRequestReads(
-  fastify: FastifyInstance,
+/** Calls `next` with a problem if the writes of the request's session are lost. */
+export function checkSession(
+  request: FastifyRequest,
+  sessions: Sessions,
+  next: (error?: Error) => void,
+): void {
+  if (request.requestReads?.session === undefined) return next();
+  sessions.check(request.requestReads).then(
+    () => next(),
+    (error: Error) => {
+      // A rejected request must not start a session.
+      delete request.requestReads;
+      next(error);
+    },
+  );
+}
+
+/** Returns the hook that adds response headers with the server, the age of the data, and the session. */
+export function addReadHeaders(
   sessions: Sessions,
   databases: ContextDatabases | undefined,
-): void {
-  fastify.addHook('onRequest', (request, _reply, next) => {
-    if (request.requestReads?.session === undefined) return next();
-    sessions.check(request.requestReads).then(
-      () => next(),
-      (error: Error) => {
-        // A rejected request must not start a session.
-        delete request.requestReads;
-        next(error);
-      },
-    );
-  });
-  fastify.addHook('onSend', (request, reply, payload, done) => {
+): onSendHookHandler {
+  return (request, reply, payload, done) => {
     const { requestReads } = request;
     if (requestReads === undefined || reply.statusCode >= 500) return done(null, payload);
     if (!hasWritten(request, reply)) {
@@ -75,7 +77,17 @@ export function followRequestReads(
       },
       (error: Error) => done(error),
     );
-  });
+  };
+}
+
+/** Installs `checkSession` and `addReadHeaders` on a server that has no `RequestLife`. */
+export function followRequestReads(
+  fastify: FastifyInstance,
+  sessions: Sessions,
+  databases: ContextDatabases | undefined,
+): void {
+  fastify.addHook('onRequest', (request, _reply, next) => checkSession(request, sessions, next));
+  fastify.addHook('onSend', addReadHeaders(sessions, databases));
 }
 
 /** A rejected order is stored too. */

@@ -3,7 +3,6 @@ import { promisesNoEffect } from '#contract/errors/outcome.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
-import type { Refusal } from '#database/postgres/database.js';
 import { sendProblem } from './problem-filter.js';
 
 const readingMethods = new Set(['GET', 'HEAD', 'OPTIONS']);
@@ -11,21 +10,34 @@ const readingMethods = new Set(['GET', 'HEAD', 'OPTIONS']);
 const readsByPost = new Set(['/api/tokens']);
 
 /**
- * Rejects requests that write while one of their databases accepts no writes. The caller may retry, which it could not
+ * Rejects a request that writes while one of its databases accepts no writes. The caller may retry, which it could not
  * after an unknown outcome.
+ * @returns whether the request may go on
  */
+export function admitWrite(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  databases: ContextDatabases,
+  metrics: Metrics,
+): boolean {
+  if (readingMethods.has(request.method)) return true;
+  const { url: route = '' } = request.routeOptions;
+  if (!route.startsWith('/api/') || readsByPost.has(route)) return true;
+  const code = databases
+    .writesOf(route, request.requestReads?.account)
+    .databases.map((database) => database.refusal())
+    .find((one) => one !== undefined);
+  if (code === undefined) return true;
+  metrics.databaseWritesRefused.inc({ code });
+  metrics.problems.inc({ code });
+  sendProblem(reply, new Problem(code));
+  return false;
+}
+
+/** Installs `admitWrite` on a server that has no `RequestLife`. */
 export function guardWrites(fastify: FastifyInstance, databases: ContextDatabases, metrics: Metrics): void {
   fastify.addHook('onRequest', (request, reply, next) => {
-    if (!writes(request)) {
-      next();
-      return;
-    }
-    const refusal = databases
-      .writesOf(request.routeOptions.url ?? '', request.requestReads?.account)
-      .databases.map((database) => database.refusal())
-      .find((one) => one !== undefined);
-    if (refusal === undefined) next();
-    else refuse(reply, refusal, metrics);
+    if (admitWrite(request, reply, databases, metrics)) next();
   });
 }
 
@@ -41,15 +53,4 @@ export function withoutPromise(problem: Problem, request: FastifyRequest): Probl
     return problem;
   const cause = code === 'no-primary' ? 'The primary was lost' : `A step failed with ${code}`;
   return new Problem('upstream-unavailable', `${cause} during the request: its outcome is unknown`);
-}
-
-function writes(request: FastifyRequest): boolean {
-  const { url = '' } = request.routeOptions;
-  return !readingMethods.has(request.method) && url.startsWith('/api/') && !readsByPost.has(url);
-}
-
-function refuse(reply: FastifyReply, code: Refusal, metrics: Metrics): void {
-  metrics.databaseWritesRefused.inc({ code });
-  metrics.problems.inc({ code });
-  sendProblem(reply, new Problem(code));
 }

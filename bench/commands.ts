@@ -17,7 +17,7 @@ import { benchOrders } from './order/order-bench.js';
 import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } from './order/order-options.js';
 import { profileOrders } from './profile/profile-bench.js';
 import { benchFirstStart } from './release/first-start-bench.js';
-import { benchOrderRate } from './release/order-rate-bench.js';
+import { benchOrderRate, orderRateTable } from './release/order-rate-bench.js';
 import { benchQuiet, quietTable } from './release/quiet-bench.js';
 import { benchReload } from './release/reload-bench.js';
 import { benchRelease, type ReleaseRound } from './release/release-bench.js';
@@ -71,7 +71,7 @@ export function addBenches(program: Command): void {
 function addThroughputBenches(program: Command): void {
   const skews = ['spread', 'hot'] as const;
   addRoundOptions(program.command('order'))
-    .description('orders and product reads per second, each as a ratio to a limit measured beside it')
+    .description('orders and product reads per second, beside pgbench and plain Nest')
     .addOption(onlyOption(caseNames))
     .option('--profile', 'profile the services under the saga with 64 clients instead')
     .action((options: OrderBenchOptions) =>
@@ -269,7 +269,6 @@ function addReleaseBenches(program: Command): void {
     'experiment beyond its load of 10 s, s': (round) => round.overheadSeconds,
   });
   const startTable = comparisonTable<number>({ 'npm start with existing data, s': (seconds) => seconds });
-  const orderRateTable = comparisonTable<number>({ 'sagas a second, in a closed loop': (rate) => rate });
   addBench('release', 3)
     .description('start time, duration of an experiment, and orders in an overload, beside version 0.2.0')
     .action(benchAction('release', benchRelease, releaseTable));
@@ -286,7 +285,9 @@ function addReleaseBenches(program: Command): void {
     .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
     .action(benchAction('reload', benchReload, reloadTable));
   addBench('order-rate', 3)
-    .description('orders a second in the default shop, beside an earlier release')
+    .description(
+      'orders a second, a lone order and idle memory of the default shop, beside an earlier release',
+    )
     .option('--release <commit>', 'the earlier release; the default is the last without layouts', '7acfcf37')
     .option('--customers <number>', 'customers in the closed loop', wholeNumber(1, 1_000), 32)
     .action(benchAction('order-rate', benchOrderRate, orderRateTable));

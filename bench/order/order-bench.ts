@@ -25,6 +25,9 @@ export interface Tools {
 export const coordinatedStage = 10;
 const singleStage = 1;
 
+/** The ratio of reads varies more than the ratios of orders, and its rounds are short. */
+const minReadRounds = 5;
+
 /** With fewer clients, the engine would optimize the code of the services only during the measurement. */
 export const warmUpClients = 64;
 
@@ -82,8 +85,9 @@ class OrderBench {
   }
 
   async measureReads(shop: BenchShop): Promise<ReadFigures> {
-    const { seconds, rounds, warmUp } = this.options;
-    const measure = await ReadMeasure.prepare(shop.port, this.tools.wrk);
+    const { seconds, warmUp } = this.options;
+    const rounds = Math.max(this.options.rounds, minReadRounds);
+    const measure = await ReadMeasure.prepare(shop, this.tools.wrk);
     try {
       await this.progress.step('reads: warm-up', () => measure.round(warmUp));
       const taken: ReadRound[] = [];

@@ -31,11 +31,18 @@ export interface OrderFigures {
   readonly rounds: readonly OrderRound[];
 }
 
-export interface ReadRound {
+export interface ServedReads {
   readonly readsPerSecond: number;
-  readonly bareReadsPerSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** CPU time of the instances for one read. */
+  readonly cpuMicros: number;
+}
+
+export interface ReadRound extends ServedReads {
+  readonly bareReadsPerSecond: number;
+  /** Plain Nest behind a plain nginx. */
+  readonly peer: ServedReads;
 }
 
 export interface ReadFigures {

@@ -1,4 +1,4 @@
-import type { OrderBenchResult, OrderFigures } from '../order/order-result.js';
+import type { OrderBenchResult, OrderFigures, ReadRound, ServedReads } from '../order/order-result.js';
 import {
   describeMachineOf,
   describeRounds,
@@ -16,7 +16,8 @@ export function orderReport(result: OrderBenchResult): Report {
   const { orders } = result;
   return [
     describeMachineOf(result),
-    orderTable(result),
+    orders.length > 0 ? orderTable(result) : undefined,
+    result.reads && readTable(result),
     orders.length > 0 ? cpuGrid(orders) : undefined,
     ...orders.map((one) => warnOfAnswers(`${one.case}, ${one.clients} clients`, 201, one.otherAnswers)),
   ];
@@ -33,12 +34,12 @@ function cpuGrid(orders: readonly OrderFigures[]): Grid {
 }
 
 export function orderTable(result: OrderBenchResult): Table {
-  const { orders, reads } = result;
+  const { orders } = result;
   const loadShares = orders.flatMap(({ rounds }) => valuesOf(rounds, 'loadCpuShare'));
   const method =
-    'Each client sends its next request after the response. The *limit* is pgbench with the SQL of the same order, or ' +
-    'for reads a bare HTTP server. The *best limit* is its highest rate with any number of clients. ' +
-    `${describeRounds((orders[0] ?? reads)?.rounds.length ?? 0, result)} ` +
+    'Each client sends its next request after the response. The *limit* is pgbench with the SQL of the same order. ' +
+    'The *best limit* is its highest rate with any number of clients. ' +
+    `${describeRounds(orders[0]?.rounds.length ?? 0, result)} ` +
     `The load generator used at most ${(Math.max(0, ...loadShares) * 100).toFixed(0)} % of a core.`;
   const rows = orders.map((one) => ({
     ...one,
@@ -50,15 +51,7 @@ export function orderTable(result: OrderBenchResult): Table {
     ),
     ofBestLimit: (one.ordersPerSecond / bestLimit(orders, one.case)).toFixed(2),
   }));
-  const readRow = reads && {
-    ...reads,
-    name: 'product reads (stage 10)',
-    clients: reads.connections,
-    perSecond: reads.readsPerSecond,
-    ofLimit: reads.ratio.toFixed(2),
-    ofBestLimit: '',
-  };
-  return tableOf(method, readRow ? [...rows, readRow] : rows, {
+  return tableOf(method, rows, {
     case: ({ name }) => name,
     clients: ({ clients }) => clients,
     'orders/s': ({ perSecond }) => perSecond.toFixed(0),
@@ -67,6 +60,29 @@ export function orderTable(result: OrderBenchResult): Table {
     'limit/s': ({ limitPerSecond }) => limitPerSecond.toFixed(0),
     'of the limit': ({ ofLimit }) => ofLimit,
     'of the best limit': ({ ofBestLimit }) => ofBestLimit,
+  });
+}
+
+export function readTable(result: OrderBenchResult): Table {
+  const { connections = 0, rounds = [] } = result.reads ?? {};
+  const method =
+    `wrk reads the products in turn over ${connections} connections, all from the cache. *Plain Nest* is a controller on ` +
+    'Fastify that gets the product from Redis with ioredis, in two instances behind an nginx with only keep-alive. It has ' +
+    'no metrics, validation, sessions or load shedding. The shop idles during its rounds. ' +
+    `${describeRounds(rounds.length, result)} Each ratio is taken within a round.`;
+  const figures: [string, keyof ServedReads, number][] = [
+    ['reads a second', 'readsPerSecond', 0],
+    ['p50 ms', 'p50Ms', 1],
+    ['p99 ms', 'p99Ms', 1],
+    ['CPU µs of the instances for a read', 'cpuMicros', 0],
+  ];
+  const over = (read: (round: ReadRound) => number, digits: number): string =>
+    spread(rounds.map(read), { digits });
+  return tableOf(method, figures, {
+    figure: ([label]) => label,
+    'the shop': ([, field, digits]) => over((round) => round[field], digits),
+    'plain Nest': ([, field, digits]) => over(({ peer }) => peer[field], digits),
+    ratio: ([, field]) => over((round) => round[field] / round.peer[field], 2),
   });
 }
 

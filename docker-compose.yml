@@ -613,7 +613,7 @@ services:
       TRISTATE_FRONT_DOOR_SIGNAL: 'no'
       TRISTATE_FRONT_DOOR_FOLDER: /run/nginx
       TRISTATE_FRONT_DOOR_LISTEN: '8080'
-      TRISTATE_FRONT_DOOR_WORKERS: '2'
+      TRISTATE_FRONT_DOOR_WORKERS: '1'
       TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE: '128'
       # Requests of this machine arrive from a private address, which the engine chooses.
       TRISTATE_FRONT_DOOR_TRUSTED_PROXIES: ${TRISTATE_TRUSTED_PROXIES-10.0.0.0/8,172.16.0.0/12,192.168.0.0/16}

@@ -108,7 +108,8 @@ catalogue:
 # use the shop's port and the next ones.
 frontDoor:
   enabled: true
-  workers: 2
+  # One worker forwards more requests than the default services can serve, and hands them over in larger batches.
+  workers: 1
   # Idle connections that each worker keeps to each service.
   upstreamKeepAlive: 128
   # IPv4 addresses or networks of proxies, such as 10.244.0.0/16, whose X-Forwarded-For names the client. nginx ignores

@@ -161,7 +161,7 @@ function processLines(door: FrontDoor): string[] {
     '',
     'events {',
     // The open streams of added services must leave room for the shop.
-    `  worker_connections ${addedOf(door).length > 0 ? 6144 : 2048};`,
+    `  worker_connections ${addedOf(door).length > 0 ? 8192 : 4096};`,
     '}',
     '',
   ];

@@ -15,7 +15,7 @@ export function renderHeadlines(sections: readonly Section[]): string[] {
   const gainOf = (step: string): string => figure('Steps', step, 'after ÷ before');
   const ordersOf = (shop: string): string => figure('Orders', `${shop} | 64`, 'orders/s');
   return [
-    `With 64 clients, the default shop [confirms](#orders) ${ordersOf('saga (stage 10)')} orders a second, and the single process of stage 1 confirms ${ordersOf('local (stage 1)')}.`,
+    `With 64 clients, the default shop [confirms](#orders) ${ordersOf('saga (stage 10)')} orders a second in batches, and the single process of stage 1, which has no batches, confirms ${ordersOf('local (stage 1)')}.`,
     `Two-phase commit [reaches](#commit-protocols) ${figure('Commit protocols', '2pc | 64', 'rate ÷ saga')} times the order rate of the saga.`,
     `Three instances [serve](#steps) ${gainOf('instances')} times the requests of one instance, while the database has room.`,
     `Two replicas [let](#steps) an overloaded database serve ${gainOf('replicas')} times the reads.`,

@@ -5,8 +5,8 @@ import { playRounds } from '../crash/histories/play-rounds.js';
 
 jest.setTimeout(900_000);
 
-/** These rounds have a lost commit message, lagging replicas, and a primary that is killed in a synchronous mode. */
-const [seed, rounds] = [4416, 5];
+/** These rounds lose all commit messages to one service, let replicas lag, and kill the primary in a synchronous mode. */
+const [seed, rounds] = [12976, 5];
 
 it('gives customers only true answers under combined faults', async () => {
   const reports = await playRounds({ seed, progress: newProgress(), isDone: (played) => played === rounds });

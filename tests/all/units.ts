@@ -27,6 +27,7 @@ const suiteRows: Row[] = [
   ['releases', 0.5, '(bad-)?releases/'],
   ['chart', 8, 'chart/'],
   ['database', 5, 'database/'],
+  ['arm', 4, 'systems/on-demand/arm'],
   ['processes', 5, '(all|examples|processes|systems)/'],
   ['simulation/raft-bugs', 15, 'mutations/raft/on-demand/find'],
   ['simulation/other', 10, '(simulation|mutations)/'],

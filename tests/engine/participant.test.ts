@@ -9,6 +9,7 @@ import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import {
   balanceOf,
   debit,
+  heldOf,
   newAccount,
   newBranch,
   newProduct,
@@ -25,6 +26,7 @@ import {
   newPostgresForTest,
   type PostgresForTest,
 } from '../integration/postgres-for-test.js';
+import { waitUntil } from '../e2e/wait-until.js';
 
 /** Real servers are slow on a busy machine. */
 jest.setTimeout(60_000);
@@ -98,6 +100,47 @@ describe('a participant', () => {
     if (name === 'confirmOrder') return;
     expect(await branch.effects()).toBe(0);
     expect(await ask(participant, { ...branch, phase: 'apply' })).toBe('cancelled');
+  });
+
+  describe.each(['apply', 'try'] as const)('%s, while it waits for the lock of its row', (phase) => {
+    /** Commits `update` only after the branch has begun to wait for its row. */
+    async function tellDuring(update: string, key: string, branch: Branch): Promise<string> {
+      const waiting = {
+        name: 'test-waiting',
+        text: "SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'",
+      };
+      const { told } = await database.session(async (session) => {
+        await session.command('BEGIN');
+        await session.run({ name: `test-${key}`, text: update }, [key]);
+        const response = tell(phase, branch);
+        await waitUntil('the wait for the lock', 30_000, async () => (await database.run(waiting, []))[0]);
+        await session.command('COMMIT');
+        return { told: response };
+      });
+      return told;
+    }
+
+    it('spends money that arrives', async () => {
+      const id = await newAccount(database, 0);
+      const update = 'UPDATE account.accounts SET balance_minor = 100 WHERE id = $1';
+      expect(await tellDuring(update, id, debit(id, 70))).toBe('done');
+      expect((await balanceOf(database, id)) - (await heldOf(database, id))).toBe(30);
+    });
+
+    it('spends money whose hold is released', async () => {
+      const id = await newAccount(database, 100);
+      expect(await tell('try', debit(id, 100))).toBe('done');
+      const update = 'UPDATE account.accounts SET held_minor = 0 WHERE id = $1';
+      expect(await tellDuring(update, id, debit(id, 70))).toBe('done');
+      expect((await balanceOf(database, id)) - (await heldOf(database, id))).toBe(30);
+    });
+
+    it('takes stock that is returned', async () => {
+      const sku = await newProduct(database, 0);
+      const update = 'UPDATE inventory.products SET available = 5 WHERE sku = $1';
+      expect(await tellDuring(update, sku, reserve({ sku, quantity: 2, priceMinor: 100 }))).toBe('done');
+      expect((await stockOf(database, sku)).available).toBe(3);
+    });
   });
 
   it('rejects a message without a transaction', async () => {

@@ -59,6 +59,9 @@ type Step = 'apply' | 'try' | 'redo' | 'confirm' | 'cancel' | 'undo';
  * PostgreSQL may execute a join by reading a whole index. To prevent that, the statements read fences with subqueries,
  * and add a redundant condition `key = ANY (...)` to their joins. Business SQL must do the same when it updates the
  * locked table.
+ *
+ * `apply` and `try` must compute the columns that have a CHECK constraint from `locked`. The table itself shows a row as it
+ * was before the statement waited for the lock, and PostgreSQL checks constraints before it moves on to the latest version.
  */
 export function fencedStatements(sql: BusinessSql): Record<Step, Statement<BatchRow>> {
   const named = (name: string, text: string): Statement<BatchRow> => ({

@@ -8,7 +8,7 @@ const statements = fencedStatements({
   locked: {
     table: 'account.accounts',
     key: 'id',
-    columns: 'id, balance_minor - held_minor AS available_minor',
+    columns: 'id, balance_minor, held_minor, balance_minor - held_minor AS available_minor',
   },
   foreignKey: 'account_id',
   reservations: 'account.holds',
@@ -30,8 +30,10 @@ const statements = fencedStatements({
     total AS (
       SELECT account_id, sum(amount_minor)::bigint AS amount_minor FROM accepted GROUP BY account_id
     ), debited AS (
-      UPDATE account.accounts SET balance_minor = balance_minor - total.amount_minor
-      FROM total WHERE id = account_id AND id = ANY (ARRAY(SELECT account_id FROM total))
+      UPDATE account.accounts
+      SET balance_minor = locked.balance_minor - total.amount_minor, held_minor = locked.held_minor
+      FROM total JOIN locked ON locked.id = account_id
+      WHERE accounts.id = account_id AND accounts.id = ANY (ARRAY(SELECT account_id FROM total))
     ), entry AS (
       INSERT INTO account.entries (gid, branch, kind, account_id, amount_minor)
       SELECT gid, branch, 'debit', account_id, amount_minor FROM accepted
@@ -40,8 +42,10 @@ const statements = fencedStatements({
     total AS (
       SELECT account_id, sum(amount_minor)::bigint AS amount_minor FROM accepted GROUP BY account_id
     ), held AS (
-      UPDATE account.accounts SET held_minor = held_minor + total.amount_minor
-      FROM total WHERE id = account_id AND id = ANY (ARRAY(SELECT account_id FROM total))
+      UPDATE account.accounts
+      SET balance_minor = locked.balance_minor, held_minor = locked.held_minor + total.amount_minor
+      FROM total JOIN locked ON locked.id = account_id
+      WHERE accounts.id = account_id AND accounts.id = ANY (ARRAY(SELECT account_id FROM total))
     ), hold AS (
       INSERT INTO account.holds (gid, branch, account_id, amount_minor)
       SELECT gid, branch, account_id, amount_minor FROM accepted

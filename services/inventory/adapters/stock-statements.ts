@@ -33,8 +33,9 @@ const statements = fencedStatements({
     total AS (
       SELECT sku, sum(quantity)::int AS quantity FROM accepted GROUP BY sku
     ), taken AS (
-      UPDATE inventory.products SET available = available - total.quantity, sold = sold + total.quantity
-      FROM total WHERE products.sku = total.sku AND products.sku = ANY (ARRAY(SELECT sku FROM total))
+      UPDATE inventory.products SET available = locked.available - total.quantity, sold = sold + total.quantity
+      FROM total JOIN locked USING (sku)
+      WHERE products.sku = total.sku AND products.sku = ANY (ARRAY(SELECT sku FROM total))
     ), movement AS (
       INSERT INTO inventory.movements (gid, branch, kind, sku, quantity)
       SELECT gid, branch, 'taken', sku, quantity FROM accepted
@@ -43,8 +44,9 @@ const statements = fencedStatements({
     total AS (
       SELECT sku, sum(quantity)::int AS quantity FROM accepted GROUP BY sku
     ), aside AS (
-      UPDATE inventory.products SET available = available - total.quantity, reserved = reserved + total.quantity
-      FROM total WHERE products.sku = total.sku AND products.sku = ANY (ARRAY(SELECT sku FROM total))
+      UPDATE inventory.products SET available = locked.available - total.quantity, reserved = reserved + total.quantity
+      FROM total JOIN locked USING (sku)
+      WHERE products.sku = total.sku AND products.sku = ANY (ARRAY(SELECT sku FROM total))
     ), reservation AS (
       INSERT INTO inventory.reservations (gid, branch, sku, quantity) SELECT gid, branch, sku, quantity FROM accepted
     )`,

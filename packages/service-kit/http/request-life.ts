@@ -12,6 +12,7 @@ import { countAnswer, countOutcome } from './count-requests.js';
 import { countCustomerResult, startCustomerResults } from './customer-results.js';
 import { disturbRequest } from './disturb-request.js';
 import type { Gate } from './gate.js';
+import { closeWithConnection } from './pipelining.js';
 import type { ProblemFilter } from './problem-filter.js';
 import { addReadHeaders, beginRequestReads, checkSession } from './reading-hooks.js';
 import { RequestBatches } from './request-batches.js';
@@ -50,6 +51,7 @@ export class RequestLife {
 
   /** 1. The request waits for its batch, and then at the gate. This time counts against no deadline and no limit. */
   private arrive(request: FastifyRequest, reply: FastifyReply, next: Next): void {
+    closeWithConnection(reply.raw);
     this.batches.add(() => {
       try {
         // If the caller has left, no event would end the request.

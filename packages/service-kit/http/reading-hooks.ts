@@ -15,8 +15,8 @@ declare module 'fastify' {
 const consistentPaths = /^\/(api|control|internal)(\/|\?|$)/;
 
 /**
- * Parses X-Consistency and X-Session. Returns undefined if the headers were rejected, or do not apply to this
- * path.
+ * Parses X-Consistency and X-Session into `request.requestReads`, if they apply to this path.
+ * @returns `refused` if a header is invalid. The problem has then been sent.
  */
 export function beginRequestReads(
   request: FastifyRequest,

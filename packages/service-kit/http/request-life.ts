@@ -45,11 +45,13 @@ export class RequestLife {
     const { metrics, sessions, databases } = this.parts;
     startCustomerResults(metrics);
     fastify.addHook('onRequest', (request, reply, next) => this.arrive(request, reply, next));
-    // Between these hooks, Fastify reads the body, and Nest runs the guards, the validation and the controller.
     fastify.addHook('onSend', addReadHeaders(sessions, databases));
   }
 
-  /** 1. The request waits for its batch, and then at the gate. This time counts against no deadline and no limit. */
+  /**
+   * 1. The request waits for the other requests of this turn of the event loop, and then at the gate, which is closed
+   * only while `evolve` replaces this process. This time counts against no deadline and no limit of the process.
+   */
   private arrive(request: FastifyRequest, reply: FastifyReply, next: Next): void {
     closeWithConnection(reply.raw);
     this.batches.add(() => {
@@ -94,7 +96,10 @@ export class RequestLife {
     });
   }
 
-  /** 4. It is counted when its response has been sent, or its caller has left. */
+  // 4. Fastify reads the body, and Nest runs the guards, the validation and the controller.
+  // 5. `addReadHeaders` adds the source of the data and the new session token to the response.
+
+  /** 6. It is counted when its response has been sent, or its caller has left. Step 2 registers this listener. */
   private countAtEnd(request: FastifyRequest, reply: FastifyReply): void {
     const { metrics } = this.parts;
     const beganAtMs = performance.now();

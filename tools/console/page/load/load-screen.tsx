@@ -72,7 +72,7 @@ export function Screen(): JSX.Element {
           )}
           {!isReplayed.value && (
             <footer class="muted">
-              <span>{listLimits(view).join(' ') || t.leaving}</span>
+              <span>{listLimits(view).join(' ') || (!isLocked.value && t.leaving)}</span>
               <Link to="/labs/load">{t.scheduled}</Link>
             </footer>
           )}

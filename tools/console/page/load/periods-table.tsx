@@ -18,9 +18,10 @@ interface TableProps {
 export function Table({ class: name, label, heads, children, lastRow }: TableProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => box.current?.scrollTo(0, lastRow ? box.current.scrollHeight : 0), [lastRow]);
+  const rows = toChildArray(children).length;
   return (
     <div class={`load-table ${name}`} ref={box} tabIndex={0} role="region" aria-label={label}>
-      <table style={`--rows:${toChildArray(children).length}`}>
+      <table style={`--rows:${rows}`} hidden={rows === 0}>
         <thead>
           <tr>
             {heads.map((head) => (

@@ -86,7 +86,7 @@ function Summary({ picture, timeout, isAlone }: ToldStepProps) {
         <p class="turns">
           {turns.map((turn) => (
             <button key={turn.number} type="button" class="quiet" onClick={() => select(turn.number)}>
-              <b>{turn.number}</b> {labelsOf(turn, labelWords())[0]}
+              <b>{texts().step(turn.number)}</b> {labelsOf(turn, labelWords())[0]}
             </button>
           ))}
         </p>

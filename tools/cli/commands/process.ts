@@ -20,6 +20,7 @@ import { findShop } from '../find-shop.js';
 import { openHost } from '../open-host.js';
 import { addShopOptions, duration, percent, printJson, type ShopOptions } from '../options.js';
 import { alignColumns } from '../text-table.js';
+import { tellIfSlow } from '../status-line.js';
 
 interface ActionOptions extends ShopOptions {
   /** Seconds. */
@@ -249,7 +250,7 @@ async function disturb(host: LabHost, name: string, disturbance: Disturbance): P
     // The command waits for the end of a server's pause, and Ctrl-C ends it earlier.
     await withCleanup(async (cleanup) => {
       cleanup.defer(undoOf(active));
-      await delay(disturbance.forMs);
+      await tellIfSlow(delay(disturbance.forMs), 0, `${name} is paused; waiting for the end of the pause`);
     });
   }
 }

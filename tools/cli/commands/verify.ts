@@ -6,8 +6,11 @@ import { findShop } from '../find-shop.js';
 import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
 import { adviseRepair } from '../reports/advise-repair.js';
 import { listInvariants } from '../reports/describe-verdict.js';
+import { tellIfSlow } from '../status-line.js';
 
 const firstStageWithCoordinator = 10;
+/** A check that takes this much longer than `--wait` is announced. It may take 90 s longer before it fails. */
+const silentMs = 5_000;
 
 interface VerifyOptions extends ShopOptions {
   /** Seconds. */
@@ -30,7 +33,12 @@ export function addVerify(program: Command): void {
 
 async function verify(options: VerifyOptions): Promise<void> {
   const { control } = await findShop(options);
-  const report = await control.invariants(Math.round(options.wait * 1_000)).catch(explainUnknown);
+  const waitMs = Math.round(options.wait * 1_000);
+  const report = await tellIfSlow(
+    control.invariants(waitMs),
+    waitMs + silentMs,
+    'no result yet: the shop has many orders, or a process does not respond, which `status` would show',
+  ).catch(explainUnknown);
   if (options.json) printJson(report);
   else {
     const advice = report.ok ? [] : await adviseRepair(report, control, await hasCoordinator(control));

@@ -23,7 +23,11 @@ export function storeTable(members: readonly ListedStoreMember[]): string {
   const hasLeader = members.some(({ state }) => state?.role === 'leader');
   const needed = Math.floor(members.length / 2) + 1;
   const responding = members.filter(({ state }) => state !== undefined).length;
-  const warning = `\n! Only ${responding} of ${members.length} members respond. The store needs ${needed} to accept writes.\n`;
+  const consequence =
+    responding < needed
+      ? `The store accepts no writes, because it needs ${needed}.`
+      : `The store still accepts writes, as long as ${needed} do.`;
+  const warning = `\n! Only ${responding} of ${members.length} members respond. ${consequence}\n`;
   const verdict = hasLeader
     ? responding < members.length
       ? warning

@@ -46,7 +46,10 @@ export function timelineOf(events: readonly ProtocolEvent[]): TimelineEntry[] {
   });
 }
 
-/** A dropped response is never sent, so only its request names the receiver. */
+/**
+ * A service never sends a dropped response, so only its request names the receiver. If the events do record that response
+ * as sent, it has an arrow already.
+ */
 function receiverOfLostResponse(step: Step, events: readonly ProtocolEvent[]): string | undefined {
   if (step.kind !== 'local') return undefined;
   const { process, atUs, what: fault } = step.event;
@@ -56,6 +59,10 @@ function receiverOfLostResponse(step: Step, events: readonly ProtocolEvent[]): s
     .filter((event) => event.process === process && event.atUs <= atUs)
     .sort((a, b) => b.atUs - a.atUs)
     .find(({ what }) => what.kind === 'received' && what.message === message)?.what;
+  const next = events
+    .filter((event) => event.process === process && event.atUs >= atUs && event.what.kind !== 'fault')
+    .sort((a, b) => a.atUs - b.atUs)[0]?.what;
+  if (next?.kind === 'sent' && next.message.startsWith(`${message}:`)) return undefined;
   return moment === 'before-reply' && request?.kind === 'received' ? request.from : undefined;
 }
 

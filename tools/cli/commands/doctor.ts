@@ -52,12 +52,21 @@ async function doctor(options: DoctorOptions): Promise<void> {
   // is then checked with the default values.
   const checks = await checkMachine(state, port, shopValues(kube === undefined ? choice : {}).values);
   if (kube !== undefined) checks.push(...(await checkCluster(kube === true ? undefined : kube, choice)));
-  const failures = checks.filter(({ status }) => status === 'failed').length;
-  const verdict =
-    failures === 0 ? 'The shop has what it needs.' : `${failures} of ${checks.length} checks failed.`;
+  const failures = count(checks, 'failed');
   if (json) printJson({ ok: failures === 0, checks });
-  else process.stdout.write(`${describeChecks(checks)}\n\n${verdict}\n`);
+  else process.stdout.write(`${describeChecks(checks)}\n\n${verdictOf(checks)}\n`);
   process.exitCode = failures === 0 ? 0 : 1;
+}
+
+const count = (checks: readonly Check[], status: Check['status']): number =>
+  checks.filter((check) => check.status === status).length;
+
+function verdictOf(checks: readonly Check[]): string {
+  const [failures, warnings] = [count(checks, 'failed'), count(checks, 'warning')];
+  if (failures > 0) return `${failures} of ${checks.length} checks failed.`;
+  if (warnings > 0)
+    return `No check failed, but ${warnings} of ${checks.length} gave a warning, marked with ! above.`;
+  return 'The shop has what it needs.';
 }
 
 const signs = { ok: '✓', warning: '!', failed: '✗' };

@@ -97,6 +97,9 @@ export class ConsistentReader implements Sql {
   cacheRequirement(): CacheRequirement {
     const requestReads = this.currentReading();
     if (requestReads === undefined) return { allowed: false, atLeast: startPosition };
+    // Without replicas, neither a cached value nor a session has a position that could be compared.
+    const needsPosition = requestReads.session !== undefined && requestReads.requirement.level !== 'eventual';
+    if (needsPosition && !this.replicated) return { allowed: false, atLeast: startPosition };
     const route = this.routeOf(requestReads, false);
     if (route.from !== 'replica') return { allowed: false, atLeast: startPosition };
     const { minLsn, withinMs } = route;

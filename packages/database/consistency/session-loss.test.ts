@@ -53,3 +53,12 @@ it('counts the effects of a transaction as writes of the session that has polled
   await shop.poll(client);
   expect(await shop.read(client, 'read-your-writes')).toMatchObject({ version: finished });
 });
+
+it('keeps a session without replicas away from the cache, which cannot tell whether it has the write', async () => {
+  shop = new ShopModel(0);
+  expect(await shop.mayUseCache(client, 'read-your-writes')).toBe(true);
+  await shop.write(client);
+  expect(await shop.mayUseCache(client, 'read-your-writes')).toBe(false);
+  expect(await shop.mayUseCache(client, 'causal')).toBe(false);
+  expect(await shop.mayUseCache(client, 'eventual')).toBe(true);
+});

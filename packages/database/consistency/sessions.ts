@@ -23,6 +23,8 @@ export interface ReadHeaders {
 
 /** Limits the tokens of one request. Clients have fewer requests in flight. */
 const maxTokens = 32;
+/** The cache can show old data also in a shop without replicas, so its clients need sessions too. */
+const firstStageWithCache = 7;
 
 /** A database of each cluster stands for its log. */
 export type LogOwner = Pick<Database, 'members' | 'position' | 'isReplicated'> &
@@ -76,8 +78,9 @@ export class Sessions {
     const hasSeveralClusters = databases.some((database) => !policyOf(database).sharesPositions);
     this.stage = databases.length === 0 ? undefined : hasSeveralClusters ? config.stage : 0;
     // The cluster of another service may have replicas, although those of this one have none.
-    this.issuesTokens =
-      config.hasKey && (hasSeveralClusters || databases.some(({ isReplicated }) => isReplicated));
+    const mayHaveReplicas = hasSeveralClusters || databases.some(({ isReplicated }) => isReplicated);
+    const mayHaveCache = databases.length > 0 && config.stage >= firstStageWithCache;
+    this.issuesTokens = config.hasKey && (mayHaveReplicas || mayHaveCache);
   }
 
   /** @throws Problem `unknown-consistency`, `session-invalid`, `session-foreign` */

@@ -41,9 +41,12 @@ export class ShopModel {
 
   constructor(replicas = 2) {
     this.cluster = new ClusterModel(replicas);
-    const { database } = this.cluster;
+    const replicated = replicas > 0;
+    const database = { ...this.cluster.database, isReplicated: replicated };
     this.sessions = new Sessions([database], { ...config, stage: 10, hasKey: true }, tokens, (id) => id);
-    this.reader = new ConsistentReader(database, config, metrics, () => currentRequest.getStore());
+    this.reader = new ConsistentReader(database, { ...config, replicated }, metrics, () =>
+      currentRequest.getStore(),
+    );
   }
 
   read(client: ClientModel, consistency: string, own = false): Promise<Answer> {
@@ -51,6 +54,11 @@ export class ShopModel {
       const [row] = await (own ? this.reader.own : this.reader).run(latestWrite, []);
       return row?.version;
     });
+  }
+
+  async mayUseCache(client: ClientModel, consistency: string): Promise<boolean> {
+    const read = (): Promise<number> => Promise.resolve(Number(this.reader.cacheRequirement().allowed));
+    return (await this.request(client, consistency, false, read)).version === 1;
   }
 
   /** Reads the status of a transaction. */

@@ -9,7 +9,7 @@ test('a pause is listed until it ends, or its process is killed', () => {
   pauses.remove('order-2');
   nowMs = 2_000;
   expect(pauses.list()).toEqual([
-    { id: 'pause order-1', what: 'pause', where: 'order-1', leftMs: 3_000, cannotHeal: true },
+    { id: 'pause order-1', verb: 'pause', what: 'pause', where: 'order-1', leftMs: 3_000, cannotHeal: true },
   ]);
   nowMs = 5_000;
   expect(pauses.list()).toEqual([]);

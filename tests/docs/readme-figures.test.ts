@@ -55,9 +55,8 @@ test.each(['README.md', 'README.zh-CN.md'])(
 test('docs/results.md supports the claims that the READMEs and the Grow talk make without a figure', () => {
   const valueOf = (...cell) => Number(readFigure(cell).replaceAll(',', ''));
   const ordersOf = (shop) => valueOf('Orders', `${shop} | 64`, 'orders/s');
-  // With batching, stage 10 wins much of its loss back, but stage 1 still led.
+  // With batching, stage 10 wins much of its loss back. No text says which stage then leads: that depends on the machine.
   expect(ordersOf('saga (stage 10)')).toBeGreaterThan(0.6 * ordersOf('local (stage 1)'));
-  expect(ordersOf('local (stage 1)')).toBeGreaterThan(ordersOf('saga (stage 10)'));
   // Without batching, stage 10 loses in every turn.
   expect(results).toMatch(/^\| large-machine .* × \(0\.\d+ to 0\./m);
   // The split within one cluster is a clear loss, although its range includes 1.

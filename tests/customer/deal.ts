@@ -86,10 +86,11 @@ export class Deal {
   async poll(headers: Readonly<Record<string, string>>): Promise<void> {
     const reply = await this.payer.connection.send({ path: this.path ?? '', headers });
     this.answers.push(reply);
-    // A failover has lost the deal, or a replica does not have it yet. In both cases, a retry is safe.
-    if (reply.status === 404) this.mayPoll = false;
-    const { status } = reply.body;
-    if (status === 'CONFIRMED' || status === 'REJECTED') this.moveTo(status);
+    const { status, code } = reply.body;
+    // After a 404, a failover has lost the deal, or a replica does not have it yet. After `too-many-orders`, the key is
+    // free again, and a retry may have used it since. In all cases, a retry is safe.
+    if (reply.status === 404 || code === 'too-many-orders') this.mayPoll = false;
+    else if (status === 'CONFIRMED' || status === 'REJECTED') this.moveTo(status);
   }
 
   toString(): string {

@@ -49,7 +49,7 @@ describe('one entry of services', () => {
       { name: 'gift-cards-2', databases: ['gifts'] },
     ]);
     const level = arrange(plan, 'visitors').levels[2]?.map(({ service }) => service);
-    expect(level).toEqual(['order', 'inventory', 'account', 'search', 'gift-cards']);
+    expect(level).toEqual(['account', 'order', 'inventory', 'search', 'gift-cards']);
   });
 
   it('gives nginx its routes, each before those that contain it', () => {

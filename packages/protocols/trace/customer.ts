@@ -10,7 +10,7 @@ export interface CustomerCall {
   /** On the customer's clock, since the epoch. */
   readonly sentAtMs: number;
   readonly endedAtMs: number;
-  /** What the customer knew about the order after this call. */
+  /** The customer's knowledge of the order after this call. */
   readonly outcome: CallOutcome;
   /** Absent without a response. */
   readonly status?: number | undefined;
@@ -73,7 +73,7 @@ export function outcomeOfCode(code: string): 'success' | 'failure' | undefined {
 /** The two truths of a timeout. Times count from the customer's first request. */
 export interface Timeout {
   readonly waitedMs: number;
-  /** What the customer's last call found. Undefined if the customer has not asked again. */
+  /** The result of the customer's last call. Undefined if the customer has not asked again. */
   readonly found: CallOutcome | undefined;
   /** Undefined while the shop has no outcome. */
   readonly shop: { readonly outcome: 'success' | 'failure'; readonly afterMs: number } | undefined;

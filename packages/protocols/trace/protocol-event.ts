@@ -43,7 +43,7 @@ export type What =
   /** Recorded by the control plane: the process has ended, or has restarted. */
   | { kind: 'crashed' }
   | { kind: 'restarted' }
-  /** What the customer knows after a timeout, and after asking again. Only `withCustomer` adds it. */
+  /** The customer's knowledge after a timeout, and after asking again. Only `withCustomer` adds it. */
   | { kind: 'knows'; outcome: CallOutcome };
 
 export type CallOutcome = 'success' | 'failure' | 'timeout';

@@ -14,7 +14,7 @@ interface Learned {
   readonly isOwnWrite: boolean;
 }
 
-/** What one session knows about one amount. */
+/** One session's knowledge of one amount. */
 interface Knowledge {
   readonly learned: ReadonlyMap<Change, Learned>;
   /** The latest moment that a read of the session must have shown, for each time. */

@@ -3,7 +3,7 @@ import { endsDeal, type OrderBody, type TransferBody } from '../deal.js';
 import type { Exchange, History, Json } from '../history.js';
 import type { Violation } from './violation.js';
 
-/** What one response says about a deal. */
+/** The state of a deal according to one response. */
 export interface Report {
   readonly exchange: Exchange;
   /** Undefined if the shop has refused the request without storing a deal. */

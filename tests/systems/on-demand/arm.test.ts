@@ -1,5 +1,5 @@
 // The first start of the built package, on Debian's arm64 builds of Node and the servers. qemu-user emulates the
-// instructions. The kernel, and so the page size and the order of memory accesses, are those of this machine.
+// instructions. The kernel, and so the page size and the order of memory accesses, are not emulated.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

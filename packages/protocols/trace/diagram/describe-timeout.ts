@@ -1,6 +1,6 @@
 import type { Timeout } from '../customer.js';
 
-/** What the customer knows after a timeout, and after asking again. */
+/** The customer's knowledge after a timeout, and after asking again. */
 export const knowledge = {
   timeout: 'timeout: success or failure? The customer cannot tell',
   success: 'now the customer knows: success',

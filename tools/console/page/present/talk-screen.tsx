@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { untracked, useSignal } from '@preact/signals';
 import { newShopCommand } from '../stages/grow/texts.js';
-import { loadRecording } from '../stages/recording.js';
+import { loadRecordingForSlides } from '../stages/recording.js';
 import { setParameters } from '../shell/address.js';
 import { translations } from '../shell/language.js';
 import { evolveRun, shop } from '../shell/live.js';
@@ -76,7 +76,7 @@ export function Screen() {
   const name = builtInName.value;
   useEffect(() => setParameters({ talk: name, step: String(index + 1) }), [name, index]);
   // A failure to load the recorded measurements is ignored: the speaker notes then omit the lines that quote them.
-  useEffect(() => void loadRecording().catch(() => undefined), []);
+  useEffect(() => void loadRecordingForSlides().catch(() => undefined), []);
   // Keep the simulated visitors buying, so that the counter of confirmed orders rises whatever the projector shows.
   useTraffic(name === 'growth' && index > 1 && isOperator.value);
   const open = (): void => {

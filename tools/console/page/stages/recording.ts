@@ -10,10 +10,17 @@ export type Recording = Omit<Evolution, 'runs'> & Pick<Figures, 'comparisons' | 
 export const recording = signal<Recording | undefined>(undefined);
 
 export async function loadRecording(): Promise<void> {
-  recording.value ??= {
-    ...(await call<Recording>('GET', '/api/stages/recording')),
-    comparisons,
-    // The slide of stage 10 counts the requests of these runs.
-    runs: await call<Figures['runs']>('GET', '/api/stages/recording/stage-10-crash-in-order'),
-  } as Recording;
+  if (recording.value !== undefined) return;
+  const loaded = { ...(await call<Recording>('GET', '/api/stages/recording')), comparisons } as Recording;
+  recording.value ??= loaded;
+}
+
+/** Also loads the runs whose requests the slide of stage 10 counts. */
+export async function loadRecordingForSlides(): Promise<void> {
+  if (recording.value?.runs !== undefined) return;
+  const [runs] = await Promise.all([
+    call<Evolution['runs']>('GET', '/api/stages/recording/stage-10-crash-in-order'),
+    loadRecording(),
+  ]);
+  recording.value &&= { ...recording.value, runs };
 }

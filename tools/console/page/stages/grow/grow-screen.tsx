@@ -15,7 +15,7 @@ import { Change } from '../change.js';
 import { chosen, loadPlans, planOf } from '../chosen-stage.js';
 import { comparedSteps } from '../compared-steps.js';
 import { Conditions } from '../conditions.js';
-import { recording as measured } from '../recording.js';
+import { loadRecordingForSlides, recording as measured } from '../recording.js';
 import { texts as stageTexts } from '../texts.js';
 import { Timeline } from '../timeline.js';
 import { useTraffic } from '../../topology/use-traffic.js';
@@ -34,6 +34,8 @@ import { isExported } from '../../shell/exported.js';
 export function Screen(): JSX.Element {
   const hasFailed = useSignal(false);
   useEffect(() => void loadPlans().catch(() => (hasFailed.value = true)), []);
+  // Without the recording, a slide omits its figures.
+  useEffect(() => void loadRecordingForSlides().catch(() => undefined), []);
   const isTitle = path.value === '/grow/title';
   useTraffic(isOperator.value && !isTitle);
   const run = evolveRun.value;

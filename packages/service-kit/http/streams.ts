@@ -18,6 +18,7 @@ export const isAnswered = (response: ServerResponse): boolean =>
 /** Emits `settled` on each response when it closes or becomes a stream. Keeps event streams open until the server closes. */
 export function followStreams(fastify: FastifyInstance): void {
   const eventStreams = new Set<ServerResponse>();
+  let isClosing = false;
   const begin = (response: ServerResponse, headArguments: unknown[]): void => {
     if (response.writableEnded || response.destroyed) return;
     streams.add(response);
@@ -25,6 +26,8 @@ export function followStreams(fastify: FastifyInstance): void {
     // `getHeaders` may lack the headers that were passed to `writeHead`.
     const head = JSON.stringify([response.getHeaders(), headArguments]);
     if (!/"content-type"[:,]"text\/event-stream/i.test(head) || /"content-encoding"/i.test(head)) return;
+    // The request was in flight when the server began to close.
+    if (isClosing) return endStream(response);
     eventStreams.add(response);
     keepOpen(response);
     response.once('close', () => eventStreams.delete(response));
@@ -41,13 +44,16 @@ export function followStreams(fastify: FastifyInstance): void {
   });
   // The server would wait for these streams in vain. Their clients reconnect to another instance.
   fastify.addHook('preClose', (done) => {
-    for (const response of eventStreams) {
-      const { socket } = response;
-      // The route can still write an event, which then fails.
-      response.on('error', () => undefined).end(() => socket?.destroy());
-    }
+    isClosing = true;
+    for (const response of eventStreams) endStream(response);
     done();
   });
+}
+
+function endStream(response: ServerResponse): void {
+  const { socket } = response;
+  // The route can still write an event, which then fails.
+  response.on('error', () => undefined).end(() => socket?.destroy());
 }
 
 /** Writes a comment after each interval without output. A comment may stand between any two lines of an event stream. */

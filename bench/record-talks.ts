@@ -22,8 +22,8 @@ import type { Attempt } from '#contract/console/shop.js';
 import type { RunState } from '#contract/console/runs.js';
 import type { EvolveRun } from '#contract/evolve.js';
 import { withCleanup } from '#hosts/cleanup.js';
-import { Launcher, type LauncherOptions } from '#launcher/launcher.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { Launcher, type LauncherOptions } from '#launcher/shop/launcher.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { ConsoleSession } from './shop/console-session.js';
 

@@ -157,7 +157,7 @@ async function listBuildSteps() {
   // These scripts mostly load modules, which the optimizer only slows down.
   const runScript = (script) => () => runCommand(process.execPath, ['--no-opt', script], { cwd: root });
   const openApi = 'dist/services/monolith/write-openapi.js';
-  const stagePlans = 'dist/tools/launcher/write-stage-plans.js';
+  const stagePlans = 'dist/tools/launcher/plan/write-stage-plans.js';
   return [
     { output: 'dist/openapi.json', inputs: [openApi, 'package.json'], make: runScript(openApi) },
     { output: 'dist/stage-plans.json', inputs: [stagePlans, ...chartFiles()], make: runScript(stagePlans) },

@@ -3,7 +3,7 @@ import { Failure } from '#client/failure.js';
 import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';
 import type { EvolveRun } from '#contract/evolve.js';
-import { findLiveRun } from '#launcher/run-record.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
 import { listDifferences } from '../../tests/customer/audit.js';
 import { steadyOrders } from '../../tests/customer/plan.js';
 import { TestCustomer } from '../../tests/customer/test-customer.js';

@@ -1,6 +1,6 @@
 import type { Progress } from '#bootstrap/progress.mjs';
 import type { Cluster } from '#client/database-client.js';
-import { findServer } from '#launcher/find-server.js';
+import { findServer } from '#launcher/system/find-server.js';
 import { waitUntil } from '../../tests/e2e/wait-until.js';
 import { CommandLineShop } from '../../tests/standard-engines/command-line-shop.js';
 import { loseNothingDuring } from '../../tests/standard-engines/lose-nothing.js';

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { whole } from '#cli/reports/figures.js';
 import { Failure } from '#client/failure.js';
-import type { ShopStatus } from '#launcher/inspect-shop.js';
+import type { ShopStatus } from '#launcher/shop/inspect-shop.js';
 import { median } from '#load/median.js';
 import { describeMachine } from '../report/machine.js';
 import { originOf, spread, sumOf, type Section, type Table } from '../report/section.js';

@@ -7,10 +7,10 @@ import { z } from 'zod';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
+import { inspectShop, type ShopStatus } from '#launcher/shop/inspect-shop.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { findLiveRun, type RunRecord } from '#launcher/run-record.js';
-import { openStateFolder, type StateFolder } from '#launcher/state-folder.js';
+import { findLiveRun, type RunRecord } from '#launcher/state/run-record.js';
+import { openStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import { BenchShop, removeShopWhenOrphaned } from '../shop/bench-shop.js';
 
 const startMs = 180_000;

@@ -5,10 +5,10 @@ import { Redis } from 'ioredis';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { ForkedProcess } from '#hosts/forked-process.js';
-import { findServer } from '#launcher/find-server.js';
-import { errorLogArguments } from '#launcher/nginx.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { answersOk } from '#launcher/readiness.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { errorLogArguments } from '#launcher/servers/nginx.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { answersOk } from '#launcher/system/readiness.js';
 
 /** As many as the shop has of inventory. */
 const instanceCount = 2;

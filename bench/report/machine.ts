@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { listPostgres } from '#bootstrap/find-postgres.mjs';
 import { readVersion } from '#bootstrap/folders.mjs';
-import { findServer } from '#launcher/find-server.js';
+import { findServer } from '#launcher/system/find-server.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
 /** Properties of the machine that influence the results. */

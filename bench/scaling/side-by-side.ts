@@ -1,6 +1,6 @@
 import type { Progress } from '#bootstrap/progress.mjs';
-import { inspectShop } from '#launcher/inspect-shop.js';
-import { findLiveRun } from '#launcher/run-record.js';
+import { inspectShop } from '#launcher/shop/inspect-shop.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
 import { sumOf } from '../report/section.js';
 import type { BenchShop, BenchShopOptions } from '../shop/bench-shop.js';
 import { withShop } from '../shop/with-shop.js';

@@ -7,12 +7,12 @@ import { resendingFetch } from '#client/resending-fetch.js';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
-import { deleteData } from '#launcher/data-folder.js';
-import { LocalShop } from '#launcher/local-shop.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { findLiveRun, type RunningProcess } from '#launcher/run-record.js';
+import { deleteData } from '#launcher/state/data-folder.js';
+import { LocalShop } from '#launcher/shop/local-shop.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { findLiveRun, type RunningProcess } from '#launcher/state/run-record.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import type { Mapping } from '#launcher/values/mapping.js';
+import type { Mapping } from '#launcher/plan/values/mapping.js';
 import { stopWhenOrphaned } from '../../tests/containers/engine.js';
 
 const verdictSchema = z.object({

@@ -1,6 +1,6 @@
-import { listCpuTimes } from '#launcher/cpu-times.js';
-import { listProcesses, processTree } from '#launcher/process-table.js';
-import type { RunningProcess } from '#launcher/run-record.js';
+import { listCpuTimes } from '#launcher/system/cpu-times.js';
+import { listProcesses, processTree } from '#launcher/system/process-table.js';
+import type { RunningProcess } from '#launcher/state/run-record.js';
 
 /** CPU seconds by part of the shop: `order`, `postgres`, … Copies of a service count together. */
 export type CpuSeconds = Readonly<Record<string, number>>;

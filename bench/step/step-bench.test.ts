@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { comparisonNames } from '#contract/console/comparison.js';
-import { shopValues } from '#launcher/shop-values.js';
+import { shopValues } from '#launcher/servers/shop-values.js';
 import { readResult } from '../report/results-folder.js';
 import { comparisonsFile, renderComparisons, stepReport } from '../report/step-report.js';
 import { compare } from './step-bench.js';

@@ -1,5 +1,5 @@
 import type { ComparisonName } from '#contract/console/comparison.js';
-import type { Mapping } from '#launcher/values/mapping.js';
+import type { Mapping } from '#launcher/plan/values/mapping.js';
 import { defaultWeights, type ScenarioWeights } from '#load/scenarios.js';
 import type { Side } from '../scaling/side-by-side.js';
 

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { waitFor } from '#client/wait-for.js';
-import { findServer } from '#launcher/find-server.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
 export type StoreKind = 'store' | 'etcd';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from '@jest/globals';
-import { findProcess } from '#launcher/process-table.js';
+import { findProcess } from '#launcher/system/process-table.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newTempFolder } from '../run/temp-folder.js';
 import { resultsFile } from './results.js';

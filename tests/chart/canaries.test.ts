@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { chooseValues } from '#launcher/topology.js';
+import { chooseValues } from '#launcher/plan/topology.js';
 import { workloadsOf } from './pods.js';
 import { helm, objectsOf, render, template } from './render.js';
 import { chartFolder, root } from './tools.js';

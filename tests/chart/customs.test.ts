@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { chooseValues } from '#launcher/topology.js';
+import { chooseValues } from '#launcher/plan/topology.js';
 import { brokenRules } from './naming-rules.js';
 import { containersOf, workloadsOf } from './pods.js';
 import { ChartCopy, objectsOf, render, templateOf, templateOfParent, withoutSecrets } from './render.js';

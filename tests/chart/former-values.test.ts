@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { listFiles } from '#bootstrap/folders.mjs';
 import { formerNames } from '#contract/former-names.js';
-import { chooseValues, serviceNames } from '#launcher/topology.js';
-import { readOwnValues } from '#launcher/values/own-values.js';
-import { readSchema } from '#launcher/values/schema.js';
+import { chooseValues, serviceNames } from '#launcher/plan/topology.js';
+import { readOwnValues } from '#launcher/plan/values/own-values.js';
+import { readSchema } from '#launcher/plan/values/schema.js';
 import { sampleOf } from '../run/runs-all.js';
 import { helm, objectsOf, render } from './render.js';
 import { chartFolder } from './tools.js';

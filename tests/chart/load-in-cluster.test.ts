@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { objectsOf, render } from './render.js';
 import { root } from './tools.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { chooseValues } from '#launcher/topology.js';
-import { leavesOf, mappingOf, overlay } from '#launcher/values/mapping.js';
-import { readValuesFile } from '#launcher/values/values-file.js';
+import { chooseValues } from '#launcher/plan/topology.js';
+import { leavesOf, mappingOf, overlay } from '#launcher/plan/values/mapping.js';
+import { readValuesFile } from '#launcher/plan/values/values-file.js';
 import { seededRandom } from '#protocols/seeded-random.js';
 import { sampleOf } from '../run/runs-all.js';
 import { schemaFindings } from './kubernetes-schemas.js';

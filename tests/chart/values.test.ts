@@ -1,9 +1,9 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { removableValues } from '#launcher/values/blanks.js';
-import { valuesWithOwnUnit } from '#launcher/values/former-values.js';
-import { mainTypeOf } from '#launcher/values/schema.js';
+import { removableValues } from '#launcher/plan/values/blanks.js';
+import { valuesWithOwnUnit } from '#launcher/plan/values/former-values.js';
+import { mainTypeOf } from '#launcher/plan/values/schema.js';
 import { sampleOf } from '../run/runs-all.js';
 import { render, template, withoutSecrets } from './render.js';
 import { chartFolder } from './tools.js';

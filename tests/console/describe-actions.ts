@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { newConsoleAddress } from '#client/console-address.js';
 import type { LabHost } from '#hosts/lab-host.js';
-import { requireRun } from '#launcher/require-run.js';
+import { requireRun } from '#launcher/state/require-run.js';
 import type { TestShop } from '../e2e/shop.js';
 import { startBrowser } from './browser.js';
 

@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { codeSchema } from '#contract/console/session.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { waitUntil } from '../e2e/wait-until.js';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { Command } from 'commander';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { runProgram } from '../run-program.js';
 import { chartFolder, root } from '../chart/tools.js';
 import { takeOwnPorts } from '../run/own-ports.js';

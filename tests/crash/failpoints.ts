@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from '@jest/globals';
-import { findStateFolder } from '#launcher/state-folder.js';
+import { findStateFolder } from '#launcher/state/state-folder.js';
 import type { TestShop } from '../e2e/shop.js';
 import { sampleOf } from '../run/runs-all.js';
 import { nameOf, type CrashCase } from './cases.js';

@@ -2,7 +2,7 @@ import { afterEach, beforeAll, expect, it } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import type { SynchronousMode } from '#client/database-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import type { ShopStatus } from '#launcher/inspect-shop.js';
+import type { ShopStatus } from '#launcher/shop/inspect-shop.js';
 import { checkHistory } from '../customer/check-history.js';
 import { competingOrders, watchful } from '../customer/plan.js';
 import { TestCustomer } from '../customer/test-customer.js';

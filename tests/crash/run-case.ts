@@ -1,6 +1,6 @@
 import type { ControlClient, Verdict } from '#client/control-client.js';
-import { answersOk } from '#launcher/readiness.js';
-import type { RunningProcess } from '#launcher/run-record.js';
+import { answersOk } from '#launcher/system/readiness.js';
+import type { RunningProcess } from '#launcher/state/run-record.js';
 import { checkHistory, noteRepairs } from '../customer/check-history.js';
 import type { TestCustomer } from '../customer/test-customer.js';
 import type { Product } from '../e2e/shop-client.js';

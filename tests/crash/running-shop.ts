@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import { competingOrders, watchful } from '../customer/plan.js';
 import { TestCustomer } from '../customer/test-customer.js';
 import { listProducts, ShopClient } from '../e2e/shop-client.js';

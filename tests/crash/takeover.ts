@@ -1,4 +1,4 @@
-import { coordinatorRole } from '#launcher/service-role.js';
+import { coordinatorRole } from '#launcher/servers/service-role.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import type { RunningShop } from './run-case.js';
 

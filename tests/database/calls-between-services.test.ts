@@ -3,7 +3,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { InventoryService, type QuoteReply } from '#generated/tristate/inventory/v1/inventory.js';
 import { Problem } from '#contract/errors/problem.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import type { CallSettings, ServiceClients } from '#service-kit/calls/service-clients.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';

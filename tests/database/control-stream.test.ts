@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import { ActiveFaults } from '#service-kit/faults/active-faults.js';
 import { ControlEndpoint, serveControl } from '#service-kit/faults/control-endpoint.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AddedBranches } from '#contract/declarations.js';
 import type { Database } from '#database/postgres/database.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Failpoint } from '#protocols/commit/failpoints.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { MembershipClient, type Heartbeat } from '#generated/tristate/membership/v1/membership.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import { GrpcClients } from '#service-kit/grpc/grpc-client.js';

@@ -11,7 +11,7 @@ import {
   type BranchReply,
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import { serviceNames, type ServiceName } from '#contract/service-names.js';
 import { GrpcClients } from '#service-kit/grpc/grpc-client.js';

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { readRunRecord } from '#launcher/run-record.js';
-import { findStateFolder } from '#launcher/state-folder.js';
+import { readRunRecord } from '#launcher/state/run-record.js';
+import { findStateFolder } from '#launcher/state/state-folder.js';
 import { shopFoldersOf, useExperiments } from './experiments.js';
 import { cliPath, isRunning, START_DEADLINE_MS } from './shop.js';
 import { waitUntil } from './wait-until.js';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
+import { dataFolderOf, findStateFolder } from '#launcher/state/state-folder.js';
 import { changeStage, openOperatorSession } from './console-session.js';
 import { expectOpen, useLaunchedShops } from './launched-shops.js';
 import { Customer } from './shop-client.js';

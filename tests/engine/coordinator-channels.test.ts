@@ -7,7 +7,7 @@ import {
   type ExecuteRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { Protocol } from '#generated/tristate/transaction/v1/transaction.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import type { ServiceServer } from '#service-kit/calls/service-server.js';
 import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { CoordinatorClient, CoordinatorService } from '#generated/tristate/coordinator/v1/coordinator.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { Callers, hashOfKey } from '#service-kit/auth/callers.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Callees } from '#service-kit/balancing/callees.js';

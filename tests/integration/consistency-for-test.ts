@@ -6,7 +6,7 @@ import {
   type QuoteReply,
   type QuoteRequest,
 } from '#generated/tristate/inventory/v1/inventory.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { hashOfKey } from '#service-kit/auth/callers.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import type { ProcessConfig } from '#service-kit/config/process-config.js';

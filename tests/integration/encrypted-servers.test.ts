@@ -6,9 +6,9 @@ import { CacheStore } from '#cache/cache-store.js';
 import type { DatabaseConfig } from '#database/config.js';
 import { Database } from '#database/postgres/database.js';
 import { migrate } from '#database/postgres/migrations.js';
-import { findServer } from '#launcher/find-server.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newCertificateForTest, type CertificateForTest } from './certificate-for-test.js';
 import {

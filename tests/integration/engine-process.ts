@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { chownSync, closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { findServer } from '#launcher/find-server.js';
-import { killTree } from '#launcher/freeze-tree.js';
-import { findProcess, type ProcessId } from '#launcher/process-table.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { killTree } from '#launcher/system/freeze-tree.js';
+import { findProcess, type ProcessId } from '#launcher/system/process-table.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 
 /** A server program with a folder and a log of its own. Nothing restarts it, so a test decides when it returns. */
 export class EngineProcess {

@@ -2,8 +2,8 @@ import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { findServer } from '#launcher/find-server.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { waitUntil } from '../e2e/wait-until.js';
 
 const startDeadlineMs = 20_000;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { writeClusterRecord, type ClusterRecord } from '#database/postgres/cluster-record.js';
-import { prepareExternalStore } from '#launcher/external-store.js';
+import { prepareExternalStore } from '#launcher/servers/external-store.js';
 import { channelOf } from '#service-kit/store/store-access.js';
 import { StoreClient } from '#service-kit/store/store-client.js';
 import { StoreLeadership } from '#services/database-failover/adapters/store-leadership.js';

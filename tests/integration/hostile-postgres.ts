@@ -5,13 +5,13 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { prepareDataFolders } from '#launcher/data-folder.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { createCluster } from '#launcher/postgres/create-cluster.js';
-import { asSuperuser, passwordOf, passwordPath } from '#launcher/postgres/roles.js';
-import { planServer } from '#launcher/postgres/server.js';
-import { openStateFolder, type StateFolder } from '#launcher/state-folder.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { prepareDataFolders } from '#launcher/state/data-folder.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { createCluster } from '#launcher/servers/postgres/create-cluster.js';
+import { asSuperuser, passwordOf, passwordPath } from '#launcher/servers/postgres/roles.js';
+import { planServer } from '#launcher/servers/postgres/server.js';
+import { openStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 import { ServerForTest } from './server-for-test.js';
 
 /** The hostile default settings. They need no superuser: any role may set them for itself and for its database. */

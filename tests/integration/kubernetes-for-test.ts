@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { Failure } from '#client/failure.js';
-import { findServer } from '#launcher/find-server.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { addKubernetes } from '../cluster/kubernetes-programs.js';
 import { waitUntil } from '../e2e/wait-until.js';
 

@@ -4,11 +4,11 @@ import path from 'node:path';
 import { Client } from 'pg';
 import { parse } from 'yaml';
 import { listPostgres } from '#bootstrap/find-postgres.mjs';
-import { findServer } from '#launcher/find-server.js';
-import { freezeTree, killTree, thaw } from '#launcher/freeze-tree.js';
-import { endProcess, findProcess, workingFolder, type ProcessId } from '#launcher/process-table.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { freezeTree, killTree, thaw } from '#launcher/system/freeze-tree.js';
+import { endProcess, findProcess, workingFolder, type ProcessId } from '#launcher/system/process-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { mergeValues, type Mapping } from '#launcher/values/mapping.js';
+import { mergeValues, type Mapping } from '#launcher/plan/values/mapping.js';
 import { EngineProcess } from './engine-process.js';
 
 const password = 'secret';

@@ -15,10 +15,10 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { prepareDataFolders, type DataFolders } from '#launcher/data-folder.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { openStateFolder } from '#launcher/state-folder.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { prepareDataFolders, type DataFolders } from '#launcher/state/data-folder.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { openStateFolder } from '#launcher/state/state-folder.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 import pg from 'pg';
 import { waitUntil } from '../e2e/wait-until.js';
 import { itIf } from '../run/it-if.js';

@@ -2,8 +2,8 @@ import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { findServer } from '#launcher/find-server.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 import { ServerForTest } from './server-for-test.js';
 
 interface ConfiguredProgram {

@@ -1,9 +1,9 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { findFreePorts } from '#launcher/ports.js';
-import { planRedis } from '#launcher/redis.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { planRedis } from '#launcher/servers/redis.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 import { ServerForTest } from './server-for-test.js';
 
 export interface RedisForTest {

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { listProcesses, processTree, signal } from '#launcher/process-table.js';
-import type { ProcessPlan } from '#launcher/process-supervisor.js';
+import { listProcesses, processTree, signal } from '#launcher/system/process-table.js';
+import type { ProcessPlan } from '#launcher/supervisor/process-supervisor.js';
 import { waitUntil } from '../e2e/wait-until.js';
 
 const startDeadlineMs = 30_000;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { findFreePorts } from '#launcher/ports.js';
-import { TcpProxy } from '#launcher/tcp-proxy/tcp-proxy.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { TcpProxy } from '#launcher/servers/tcp-proxy/tcp-proxy.js';
 import { StoreClient } from '#service-kit/store/store-client.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { StoreForTest } from './store-for-test.js';

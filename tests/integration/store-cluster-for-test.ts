@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { openReplicatedLog } from '#services/store/consensus/open-replicated-log.js';
 import { StoreMetrics } from '#services/store/adapters/store-metrics.js';
 import { startStoreMember, type StoreMember } from '#services/store/store-member.js';

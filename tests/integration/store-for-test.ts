@@ -1,4 +1,4 @@
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { SingleMemberLog } from '#services/store/consensus/single-member-log-for-test.js';
 import { StoreMetrics } from '#services/store/adapters/store-metrics.js';
 import { startStoreMember, type StoreMember } from '#services/store/store-member.js';

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { findFreePorts } from '#launcher/ports.js';
-import { openStateFolder } from '#launcher/state-folder.js';
-import { planTcpProxy } from '#launcher/tcp-proxy/plan-tcp-proxy.js';
-import { TcpProxyClient } from '#launcher/tcp-proxy/tcp-proxy-client.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { openStateFolder } from '#launcher/state/state-folder.js';
+import { planTcpProxy } from '#launcher/servers/tcp-proxy/plan-tcp-proxy.js';
+import { TcpProxyClient } from '#launcher/servers/tcp-proxy/tcp-proxy-client.js';
 import { ServerForTest } from './server-for-test.js';
 import { newTempFolder } from '../run/temp-folder.js';
 

@@ -5,10 +5,10 @@ import { createServer, request, type IncomingMessage, type Server, type ServerRe
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { findServer } from '#launcher/find-server.js';
-import { errorLogArguments } from '#launcher/nginx.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { listProcesses } from '#launcher/process-table.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { errorLogArguments } from '#launcher/servers/nginx.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { listProcesses } from '#launcher/system/process-table.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import { renderFrontDoor } from '#nginx/front-door.js';
 import { PressureFiles } from '#nginx/pressure-files.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command, Option } from 'commander';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { readVersion } from '#service-kit/config/version.js';
 import { chartFolder } from '../chart/tools.js';
 import { loadThroughConsole, orderThroughConsole } from '../containers/console-checks.js';

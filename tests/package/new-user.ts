@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { listUsablePostgres } from '#launcher/data-folder.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { listUsablePostgres } from '#launcher/state/data-folder.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 import { run } from '../containers/run.js';
 
 const commandTimeoutMs = 600_000;

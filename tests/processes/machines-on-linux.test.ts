@@ -7,12 +7,12 @@ import { afterEach, describe, expect, jest } from '@jest/globals';
 
 import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';
-import { findLeftOvers } from '#launcher/left-overs.js';
-import { CgroupQuota } from '#launcher/cpu-quota/cgroup-quota.js';
-import { maxStopMs } from '#launcher/cpu-quota/cpu-credit.js';
-import { signal } from '#launcher/process-table.js';
+import { findLeftOvers } from '#launcher/shop/left-overs.js';
+import { CgroupQuota } from '#launcher/faults/cpu-quota/cgroup-quota.js';
+import { maxStopMs } from '#launcher/faults/cpu-quota/cpu-credit.js';
+import { signal } from '#launcher/system/process-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { openStateFolder } from '#launcher/state-folder.js';
+import { openStateFolder } from '#launcher/state/state-folder.js';
 import { itIf } from '../run/it-if.js';
 import { newTempFolder } from '../run/temp-folder.js';
 

@@ -6,9 +6,13 @@ import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, afterEach, describe, expect, test } from '@jest/globals';
 
 import { waitFor } from '#client/wait-for.js';
-import { listProcesses } from '#launcher/process-table.js';
-import type { RunningProcess } from '#launcher/run-record.js';
-import { restartDelayMs, ProcessSupervisor, type ProcessPlan } from '#launcher/process-supervisor.js';
+import { listProcesses } from '#launcher/system/process-table.js';
+import type { RunningProcess } from '#launcher/state/run-record.js';
+import {
+  restartDelayMs,
+  ProcessSupervisor,
+  type ProcessPlan,
+} from '#launcher/supervisor/process-supervisor.js';
 import { newTempFolder } from '../run/temp-folder.js';
 
 const folder = newTempFolder();

@@ -5,10 +5,10 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 
 import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';
-import { ProcessSupervisor } from '#launcher/process-supervisor.js';
-import { isAlive, listProcesses, processTree } from '#launcher/process-table.js';
-import { serveActions, type ServedActions } from '#launcher/serve-actions.js';
-import { ServerActions } from '#launcher/server-actions.js';
+import { ProcessSupervisor } from '#launcher/supervisor/process-supervisor.js';
+import { isAlive, listProcesses, processTree } from '#launcher/system/process-table.js';
+import { serveActions, type ServedActions } from '#launcher/shop/serve-actions.js';
+import { ServerActions } from '#launcher/faults/server-actions.js';
 import { newTempFolder } from '../run/temp-folder.js';
 
 jest.setTimeout(60_000);

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
 import { newProgress } from '#bootstrap/progress.mjs';
-import { Launcher } from '#launcher/launcher.js';
-import { findProcess } from '#launcher/process-table.js';
-import { ownProcessId } from '#launcher/run-record.js';
-import { openStateFolder, writeJson, type StateFolder } from '#launcher/state-folder.js';
-import { endShopUser, lockShop } from '#launcher/shop-lock.js';
+import { Launcher } from '#launcher/shop/launcher.js';
+import { findProcess } from '#launcher/system/process-table.js';
+import { ownProcessId } from '#launcher/state/run-record.js';
+import { openStateFolder, writeJson, type StateFolder } from '#launcher/state/state-folder.js';
+import { endShopUser, lockShop } from '#launcher/state/shop-lock.js';
 import { newTempFolder } from '../run/temp-folder.js';
 
 let folder = '';

@@ -1,4 +1,4 @@
-import { isMapping } from '#launcher/values/mapping.js';
+import { isMapping } from '#launcher/plan/values/mapping.js';
 import { tristate, type TestShop } from '../e2e/shop.js';
 
 /** Commands that every release has. */

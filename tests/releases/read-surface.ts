@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
-import { valueAt } from '#launcher/values/mapping.js';
+import { valueAt } from '#launcher/plan/values/mapping.js';
 
 /** Commit of 0.6.0. Each run of CI opens data that this release has written. */
 export const lastRelease = '0884aa92';

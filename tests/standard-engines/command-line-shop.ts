@@ -6,10 +6,10 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import type { ShopStatus } from '#launcher/inspect-shop.js';
-import { findFreePorts } from '#launcher/ports.js';
+import type { ShopStatus } from '#launcher/shop/inspect-shop.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { withCheapPasswords } from '#launcher/services.js';
+import { withCheapPasswords } from '#launcher/servers/services.js';
 
 const settleMs = 60_000;
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { EngineProcess } from '../integration/engine-process.js';
 

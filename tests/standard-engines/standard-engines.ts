@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { engineParts, ensureSystemParts } from '#bootstrap/system-parts.mjs';
 import { Failure } from '#client/failure.js';
-import type { ExternalAddress } from '#launcher/values/values.js';
+import type { ExternalAddress } from '#launcher/plan/values/values.js';
 import { StoreServers } from '../../bench/store/store-servers.js';
 import { PatroniCluster } from './patroni-cluster.js';
 import { SentinelRedis } from './sentinel-redis.js';

@@ -7,8 +7,8 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ensureChartTools } from '#bootstrap/chart-tools.mjs';
 import { newProgress } from '#bootstrap/progress.mjs';
 import type { Check } from '#cli/doctor/check.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { openStateFolder } from '#launcher/state-folder.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { openStateFolder } from '#launcher/state/state-folder.js';
 import { findHelm, root } from '../chart/tools.js';
 import { newTempFolder } from '../run/temp-folder.js';
 

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { findProcess } from '#launcher/process-table.js';
+import { findProcess } from '#launcher/system/process-table.js';
 import { itIf } from '../run/it-if.js';
 import { newTempFolder } from '../run/temp-folder.js';
 

@@ -9,7 +9,7 @@ it.each([
   ['charts/tristate/files/reset.sh', 'rm -rf "$folder"', 1],
   ['tools/launcher/reset.ts', 'rmSync(file);\nmkdirSync(folder, { recursive: true });', 0],
   ['tools/launcher/reset.test.ts', 'rmSync(folder, { recursive: true });', 0],
-  ['tools/launcher/deletion/guard.ts', 'await query(`DROP DATABASE ${name}`);', 0],
+  ['tools/launcher/state/deletion/guard.ts', 'await query(`DROP DATABASE ${name}`);', 0],
 ])('finds unguarded deletions in %s: %j', (path, text, count) => {
   expect(deletionFindings([{ path, text }])).toHaveLength(count);
 });

@@ -1,6 +1,6 @@
 import { isTest, type Finding, type TextFile } from './sources.js';
 
-const guard = 'tools/launcher/deletion/guard.ts';
+const guard = 'tools/launcher/state/deletion/guard.ts';
 
 const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = [
   { pattern: /\bDROP\s+(?:DATABASE|OWNED)\b|\bdropdb\b/gi, allowedIn: [guard] },
@@ -24,8 +24,8 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
       'tools/console/runs/run-folder.ts',
       'tools/labs/balancing/nginx-balancer.ts',
       'tools/labs/group/member-processes.ts',
-      'tools/launcher/clocks/shifted-clocks.ts',
-      'tools/launcher/state-folder.ts',
+      'tools/launcher/faults/clocks/shifted-clocks.ts',
+      'tools/launcher/state/state-folder.ts',
     ],
   },
 ];

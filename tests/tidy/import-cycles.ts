@@ -39,7 +39,7 @@ function stepsOf(source: SourceFile): Step[] {
   });
 }
 
-/** `tools/launcher/postgres/` or `tools/launcher/plan` */
+/** `tools/launcher/servers/` or `tools/launcher/repository` */
 function partOf(file: string): string | undefined {
   return /^(?:packages|services|tools)\/[^/]+\/(?:[^/]+\/|.+(?=\.[jt]s$))/.exec(file)?.[0];
 }

@@ -4,9 +4,9 @@ import { describeError, FrontDoorClient, type ShopResponse } from '#client/front
 import { onLoopback } from '#client/on-loopback.js';
 import { parseHttpUrl } from '#input/http-url.js';
 import { readTextFile } from '#input/text-file.js';
-import { requireRun } from '#launcher/require-run.js';
-import type { RunRecord } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { requireRun } from '#launcher/state/require-run.js';
+import type { RunRecord } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { ShopOptions } from './options.js';
 
 const accessTimeoutMs = 10_000;

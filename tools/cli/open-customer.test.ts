@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { Problem } from '#contract/errors/problem.js';
-import { openStateFolder, writeJson } from '#launcher/state-folder.js';
+import { openStateFolder, writeJson } from '#launcher/state/state-folder.js';
 import { newTempFolder } from '../../tests/run/temp-folder.js';
 import { FoundShop } from './find-shop.js';
 import { openCustomer } from './open-customer.js';

@@ -1,7 +1,7 @@
 import { CustomerSession } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
 import { findName } from '#input/names.js';
-import { readUsers } from '#launcher/users.js';
+import { readUsers } from '#launcher/state/users.js';
 import type { FoundShop } from './find-shop.js';
 
 const defaultOwner = 'alice';

@@ -4,7 +4,7 @@ import { formatDuration, parseDuration, type DurationUnit } from '#input/duratio
 import { toHalfWidth } from '#input/half-width.js';
 import { isCheckout } from '#bootstrap/folders.mjs';
 import type { Release } from '#kube/release.js';
-import { defaultStateFolder } from '#launcher/state-folder.js';
+import { defaultStateFolder } from '#launcher/state/state-folder.js';
 
 /** Reads a whole number between two bounds from the command line. */
 export function wholeNumber(min: number, max: number): (text: string) => number {

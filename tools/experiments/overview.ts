@@ -1,5 +1,5 @@
 import type { ExperimentGroup } from '#contract/console/experiment-groups.js';
-import { defaultStage } from '#launcher/topology.js';
+import { defaultStage } from '#launcher/plan/topology.js';
 import { needs } from './figures/catalogue.js';
 import type { Experiment } from './file/experiment.js';
 import { orderOfTrials, tracelessVerbs } from './run-experiment.js';

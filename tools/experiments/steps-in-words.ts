@@ -1,5 +1,5 @@
 import type { StepsInWords } from '#contract/console/experiment-runs.js';
-import { defaultStage } from '#launcher/topology.js';
+import { defaultStage } from '#launcher/plan/topology.js';
 import { inChinese } from '#pictures/chinese-phrases.js';
 import type { Action, Experiment, Step, Variant } from './file/experiment.js';
 import type { Load } from './file/schema.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { Failure } from '#client/failure.js';
 import { othersOf } from '#contract/faults/disturbance.js';
-import { hasShiftableClock } from '#launcher/clocks/measure-offset.js';
+import { hasShiftableClock } from '#launcher/faults/clocks/measure-offset.js';
 import { disturbanceSchema, needsProxy, type Disturbance, type Target, type Verb } from './disturbance.js';
 
 /** @throws Failure that says why no target of this name takes the disturbance */

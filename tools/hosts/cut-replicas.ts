@@ -1,8 +1,8 @@
-import { asSuperuser } from '#launcher/postgres/roles.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
-import type { ProxyState } from '#launcher/tcp-proxy/tcp-proxy.js';
-import type { TcpProxyClient } from '#launcher/tcp-proxy/tcp-proxy-client.js';
+import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
+import type { ProxyState } from '#launcher/servers/tcp-proxy/tcp-proxy.js';
+import type { TcpProxyClient } from '#launcher/servers/tcp-proxy/tcp-proxy-client.js';
 import type { Undo } from './cleanup.js';
 
 /** Cuts the replicas off from the primary. @returns the undo */

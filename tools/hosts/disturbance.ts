@@ -1,9 +1,9 @@
 import { verbs, type DisturbanceEnd, type Verb } from '#contract/faults/disturbance.js';
 import { servesRequests } from '#contract/faults/serves-requests.js';
-import { hasShiftableClock } from '#launcher/clocks/measure-offset.js';
-import { planStage } from '#launcher/plan-stage.js';
-import type { ProcessKind } from '#launcher/run-record.js';
-import type { Values } from '#launcher/topology.js';
+import { hasShiftableClock } from '#launcher/faults/clocks/measure-offset.js';
+import { planStage } from '#launcher/plan/plan-stage.js';
+import type { ProcessKind } from '#launcher/state/run-record.js';
+import type { Values } from '#launcher/plan/topology.js';
 import type { Undo } from './cleanup.js';
 import { listDatabaseRoles } from './database-roles.js';
 

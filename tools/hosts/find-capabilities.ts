@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { listUsablePostgres } from '#launcher/data-folder.js';
-import { isInstalled } from '#launcher/find-server.js';
-import { findSystemUser } from '#launcher/system-user.js';
+import { listUsablePostgres } from '#launcher/state/data-folder.js';
+import { isInstalled } from '#launcher/system/find-server.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
 import type { ShopAccess } from './control-host.js';
 import type { Capability } from './lab-host.js';
 

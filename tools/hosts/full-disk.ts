@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { Failure } from '#client/failure.js';
-import { isAlive, type ProcessId } from '#launcher/process-table.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { isAlive, type ProcessId } from '#launcher/system/process-table.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { Undo } from './cleanup.js';
 
 /** Each write of a server to a file fails until the undo, as on a full disk. */

@@ -6,9 +6,9 @@ import { listStoreMembers } from '#client/store-members.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
 import { clusterOfMember } from '#contract/database/cluster-names.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
-import { findLiveRun, type RunningProcess, type RunRecord } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
-import { TcpProxyClient } from '#launcher/tcp-proxy/tcp-proxy-client.js';
+import { findLiveRun, type RunningProcess, type RunRecord } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
+import { TcpProxyClient } from '#launcher/servers/tcp-proxy/tcp-proxy-client.js';
 import type { Cleanup, Undo } from './cleanup.js';
 import { ControlHost, type End, type ShopAccess } from './control-host.js';
 import { cutNetwork, stopReplicas } from './cut-replicas.js';
@@ -25,7 +25,7 @@ import { fillDisk } from './full-disk.js';
 import type { Capability, RedisControl, RestartTimes, StoreAddress, StoreFault } from './lab-host.js';
 import { LocalRedis } from './local-redis.js';
 import { restartProcess } from './restart-process.js';
-import { lockShop } from '#launcher/shop-lock.js';
+import { lockShop } from '#launcher/state/shop-lock.js';
 
 const metricsTimeoutMs = 5_000;
 /** A broken server recovers after this time, also without an undo. */

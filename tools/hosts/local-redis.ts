@@ -1,9 +1,9 @@
 import { Redis } from 'ioredis';
 
 import { Failure } from '#client/failure.js';
-import { signal } from '#launcher/process-table.js';
-import { findLiveRun, type RunningProcess } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { signal } from '#launcher/system/process-table.js';
+import { findLiveRun, type RunningProcess } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { Cleanup, Undo } from './cleanup.js';
 import type { RedisControl } from './lab-host.js';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { onLoopback } from '#client/on-loopback.js';
-import { findLiveRun, type RunRecord } from '#launcher/run-record.js';
-import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
+import { findLiveRun, type RunRecord } from '#launcher/state/run-record.js';
+import { findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import type { Release } from '#kube/release.js';
 import type { Cleanup } from './cleanup.js';
 import { ControlHost, type ShopAccess } from './control-host.js';

@@ -1,9 +1,9 @@
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import { signal } from '#launcher/process-table.js';
-import { answersOk, postgresAnswers, redisAnswers } from '#launcher/readiness.js';
-import { findLiveRun, type ProcessKind, type RunningProcess } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { signal } from '#launcher/system/process-table.js';
+import { answersOk, postgresAnswers, redisAnswers } from '#launcher/system/readiness.js';
+import { findLiveRun, type ProcessKind, type RunningProcess } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { RestartTimes } from './lab-host.js';
 
 const stopTimeoutMs = 20_000;

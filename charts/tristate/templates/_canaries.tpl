@@ -1,7 +1,7 @@
 {{/*
 A canary is a second version of a service. It has a StatefulSet and a Service of its own, and the component label
 NAME-canary. So the Service, the autoscaler and the disruption budget of the stable instances do not select its pods.
-tools/launcher/values/canaries.ts has the same rules.
+tools/launcher/plan/values/canaries.ts has the same rules.
 */}}
 
 {{/* The canary of a service with its defaults, as JSON; {} if it has no instances. Takes the values of the service. */}}

@@ -48,7 +48,7 @@ dist/bundle/services/{{ base $program }}/main.js
 {{- end -}}
 {{- end -}}
 
-{{/* Fails for declarations that contradict each other, as tools/launcher/values/declared-services.ts does. */}}
+{{/* Fails for declarations that contradict each other, as tools/launcher/plan/values/declared-services.ts does. */}}
 {{- define "tristate.checkDeclarations" -}}
 {{- $services := .Values.services -}}
 {{- $routes := dict -}}

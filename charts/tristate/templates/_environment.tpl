@@ -1,5 +1,5 @@
 {{/*
-Environment of a process, in the order of tools/launcher/services.ts; a test compares the two. Takes (dict
+Environment of a process, in the order of tools/launcher/servers/services.ts; a test compares the two. Takes (dict
 "root" $ "service" NAME "component" NAME "workload" VALUES "serviceName" NAME), as services.yaml builds it.
 */}}
 {{- define "tristate.environment" -}}

@@ -5,7 +5,7 @@
 {{- end -}}
 
 {{/*
-Requests and limits of a container, with the CPU of its machine as the limit. tools/launcher/values/plan-machines.ts has
+Requests and limits of a container, with the CPU of its machine as the limit. tools/launcher/plan/values/plan-machines.ts has
 the same rules. Takes (dict "root" $ "machine" NAME "resources" MAP).
 */}}
 {{- define "tristate.machineResources" -}}

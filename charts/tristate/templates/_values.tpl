@@ -63,7 +63,7 @@ no order among them.
 {{- end -}}
 
 {{/*
-Gives missing keys their defaults, as tools/launcher/values/blanks.ts does. A template cannot read values.yaml, so
+Gives missing keys their defaults, as tools/launcher/plan/values/blanks.ts does. A template cannot read values.yaml, so
 files/defaults.json is generated from it. Takes (dict "values" MAP "defaults" MAP "removable" PATTERN "at" PATH).
 */}}
 {{- define "tristate.fillBlanks" -}}

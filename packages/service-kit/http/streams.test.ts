@@ -9,7 +9,7 @@ it('ends an event stream that begins while the server closes', async () => {
   const fastify = Fastify({ forceCloseConnections: 'idle' });
   followStreams(fastify);
   const closing = new Promise<void>((resolve) => fastify.addHook('preClose', async () => resolve()));
-  let closed;
+  let closed: Promise<unknown> | undefined;
   fastify.get('/', async (_request, reply) => {
     closed = fastify.close();
     await closing;

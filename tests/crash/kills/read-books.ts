@@ -1,7 +1,7 @@
 import pg from 'pg';
-import { isWritable, passwordOf, superuser } from '#launcher/postgres/roles.js';
-import type { RunningProcess } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { isWritable, passwordOf, superuser } from '#launcher/servers/postgres/roles.js';
+import type { RunningProcess } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 
 /** The tables of all services, read by SQL of its own and not by the shop's. */
 export interface Books {

@@ -1,6 +1,6 @@
-import { inspectShop, type ShopStatus } from '#launcher/inspect-shop.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { inspectShop, type ShopStatus } from '#launcher/shop/inspect-shop.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import { checkHistory } from '../../customer/check-history.js';
 import { competingOrders, poorMinor, richMinor } from '../../customer/plan.js';
 import { TestCustomer } from '../../customer/test-customer.js';

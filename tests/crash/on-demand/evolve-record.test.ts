@@ -5,9 +5,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { expect, it } from '@jest/globals';
-import { isAlive } from '#launcher/process-table.js';
-import { readRunRecord } from '#launcher/run-record.js';
-import { findStateFolder } from '#launcher/state-folder.js';
+import { isAlive } from '#launcher/system/process-table.js';
+import { readRunRecord } from '#launcher/state/run-record.js';
+import { findStateFolder } from '#launcher/state/state-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { changeStage, openOperatorSession } from '../../e2e/console-session.js';
 import { fails, folder, succeeds } from '../../e2e/on-demand/evolve-folder.js';

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
+import { dataFolderOf, findStateFolder } from '#launcher/state/state-folder.js';
 import { phasesOf } from '#protocols/evolve/phases.js';
 import { correctBooks, useEvolvingShop, type EvolvingShop } from '../../e2e/evolving-shop.js';
 import { waitUntil } from '../../e2e/wait-until.js';

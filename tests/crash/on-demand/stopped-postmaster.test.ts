@@ -1,8 +1,8 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { answersOk } from '#launcher/readiness.js';
-import { waitUntilWritable } from '#launcher/wait-until-writable.js';
+import { answersOk } from '#launcher/system/readiness.js';
+import { waitUntilWritable } from '#launcher/servers/wait-until-writable.js';
 import { isRunning, tristate, useShop, type TestShop } from '../../e2e/shop.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 

@@ -3,7 +3,7 @@ import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { sessionSchema } from '#contract/console/session.js';
 import type { RunState, RunSummary } from '#contract/console/runs.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { startBrowser } from '../../console/browser.js';
 import { startConsole, type RunningConsole } from '../../console/running-console.js';
 import { WatchedPage } from '../../console/watched-page.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { expect, it } from '@jest/globals';
 import { plannedTargets, type Target } from '#hosts/disturbance.js';
 import { chartFolder } from '#launcher/repository.js';
-import { readValues } from '#launcher/topology.js';
+import { readValues } from '#launcher/plan/topology.js';
 import { describeActions } from '../../console/describe-actions.js';
 import { cliPath, tristate, useShop } from '../shop.js';
 import { waitUntil } from '../wait-until.js';

@@ -1,7 +1,7 @@
 /** Tests what `evolve` deletes, and that its output lists everything that it does not delete. */
 import { existsSync, readdirSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { dataFolderOf } from '#launcher/state-folder.js';
+import { dataFolderOf } from '#launcher/state/state-folder.js';
 import {
   databaseNames,
   fails,

@@ -1,6 +1,6 @@
 /** Helper functions for the tests of `evolve`. Importing this file also gives each test a new state folder. */
 import { afterEach, beforeEach, expect, jest } from '@jest/globals';
-import { findStateFolder, type StateFolder } from '#launcher/state-folder.js';
+import { findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import { UsedFolder, type Output } from '../../crash/used-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { waitUntil } from '../wait-until.js';

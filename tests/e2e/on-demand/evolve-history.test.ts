@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { dataFolderOf, findStateFolder } from '#launcher/state-folder.js';
+import { dataFolderOf, findStateFolder } from '#launcher/state/state-folder.js';
 import { advisedStages, expectWhole } from '../../crash/used-folder.js';
 import { TestCustomer } from '../../customer/test-customer.js';
 import { ShopClient } from '../shop-client.js';

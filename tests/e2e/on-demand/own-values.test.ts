@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
-import { dataFolderOf, openStateFolder } from '#launcher/state-folder.js';
+import { dataFolderOf, openStateFolder } from '#launcher/state/state-folder.js';
 import { expectGone, expectOpen } from '../launched-shops.js';
 import { repository, TestShop, tristate, type CliResult } from '../shop.js';
 import { Customer } from '../shop-client.js';

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import type { DatabaseConfig } from '#database/config.js';
 import { Database } from '#database/postgres/database.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { MovingAddress } from '../moving-address.js';
 import {

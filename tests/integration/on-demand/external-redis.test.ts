@@ -9,7 +9,7 @@ import { CacheStore } from '#cache/cache-store.js';
 import { Cache } from '#cache/cache.js';
 import type { AllIds } from '#cache/cache-options.js';
 import { startPosition, type Position } from '#database/postgres/position.js';
-import { findFreePorts, probePort } from '#launcher/ports.js';
+import { findFreePorts, probePort } from '#launcher/system/ports.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { runsAll } from '../../run/runs-all.js';
 import {

@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { EchoClient } from '#labs/io/echo-client.js';
 import { EchoServer } from '#labs/io/echo-server.js';
 import type { ModelName } from '#labs/io/io-models.js';
-import { findServer } from '#launcher/find-server.js';
+import { findServer } from '#launcher/system/find-server.js';
 
 const messages = 750;
 const connections = 10;

@@ -11,8 +11,8 @@ import type { RmiEvent } from '#jrmp/rmi-events.js';
 import { RmiServer } from '#jrmp/rmi-server.js';
 import { readJvm } from '#labs/rmi/jvm-values.js';
 import { bindSharedObjects, declarations } from '#labs/rmi/shared-objects.js';
-import { findServer } from '#launcher/find-server.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { newTempFolder } from '../../run/temp-folder.js';
 

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { StoreServers } from '../../../bench/store/store-servers.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { PatroniForTest } from '../patroni-for-test.js';

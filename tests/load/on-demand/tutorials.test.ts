@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { readExperiment } from '#experiments/file/read-experiment.js';
 import { Source } from '#experiments/file/source.js';
 import { judge } from '#experiments/judge.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { commandsOf, parseTristate } from '../../docs/shell-commands.js';
 

@@ -124,7 +124,7 @@ export const knownBugs: readonly KnownBug[] = [
   },
   {
     bug: 'launcher: a start does not notice that its port is in use',
-    file: 'tools/launcher/ports.ts',
+    file: 'tools/launcher/system/ports.ts',
     search: "if (state === 'in-use')",
     replacement: 'if (state === undefined)',
     suite: 'tests/e2e/launcher.test',

@@ -9,7 +9,7 @@ import {
   signal,
   workingFolder,
   type ProcessEntry,
-} from '#launcher/process-table.js';
+} from '#launcher/system/process-table.js';
 
 const pollMs = 50;
 const maxOutputBytes = 64 * 1024 * 1024;

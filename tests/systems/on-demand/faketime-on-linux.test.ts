@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { findFaketime } from '#bootstrap/find-faketime.mjs';
 import { newProgress } from '#bootstrap/progress.mjs';
-import { prepareFaketime, tryOnNode } from '#launcher/clocks/faketime.js';
+import { prepareFaketime, tryOnNode } from '#launcher/faults/clocks/faketime.js';
 import { itIf } from '../../run/it-if.js';
 import { newTempFolder } from '../../run/temp-folder.js';
 

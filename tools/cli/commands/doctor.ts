@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 
 import { chartFolder } from '#launcher/repository.js';
-import { shopValues } from '#launcher/shop-values.js';
-import { readOwnValues, type ValuesOptions } from '#launcher/values/own-values.js';
-import { readSchema } from '#launcher/values/schema.js';
+import { shopValues } from '#launcher/servers/shop-values.js';
+import { readOwnValues, type ValuesOptions } from '#launcher/plan/values/own-values.js';
+import { readSchema } from '#launcher/plan/values/schema.js';
 import type { Check } from '../doctor/check.js';
 import { checkCluster } from '../doctor/cluster-checks.js';
 import { checkMachine } from '../doctor/machine-checks.js';

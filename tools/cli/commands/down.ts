@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 
-import { deleteData } from '#launcher/data-folder.js';
-import { endLauncher, endLeftOvers, findLeftOvers } from '#launcher/left-overs.js';
-import { isAlive } from '#launcher/process-table.js';
-import { findLostStateFolder, readRunRecord } from '#launcher/run-record.js';
-import { deleteStateFolder, findStateFolder, type StateFolder } from '#launcher/state-folder.js';
+import { deleteData } from '#launcher/state/data-folder.js';
+import { endLauncher, endLeftOvers, findLeftOvers } from '#launcher/shop/left-overs.js';
+import { isAlive } from '#launcher/system/process-table.js';
+import { findLostStateFolder, readRunRecord } from '#launcher/state/run-record.js';
+import { deleteStateFolder, findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import { jsonOption, noUrlOption, printJson, stateOption, type CommonOptions } from '../options.js';
 
 interface DownOptions extends CommonOptions {

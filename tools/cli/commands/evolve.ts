@@ -13,16 +13,16 @@ import {
   type EvolveRequest,
   type EvolveRun,
 } from '#contract/evolve.js';
-import { startDetached } from '#launcher/detach.js';
+import { startDetached } from '#launcher/supervisor/detach.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { restartCommand, switchCommand } from '#launcher/evolve/opened-data.js';
 import { checkBeforeRestart } from '#launcher/evolve/plan-run.js';
 import { restartOptions } from '#launcher/evolve/restore-state.js';
 import { chartFolder } from '#launcher/repository.js';
-import { findLiveRun, ownProcessId, readRunRecord } from '#launcher/run-record.js';
-import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
-import { readOwnValues, type OwnValues, type ValuesOptions } from '#launcher/values/own-values.js';
-import { readSchema } from '#launcher/values/schema.js';
+import { findLiveRun, ownProcessId, readRunRecord } from '#launcher/state/run-record.js';
+import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state/state-folder.js';
+import { readOwnValues, type OwnValues, type ValuesOptions } from '#launcher/plan/values/own-values.js';
+import { readSchema } from '#launcher/plan/values/schema.js';
 import { evolveMethods, type EvolveMethod } from '#protocols/evolve/phases.js';
 import {
   jsonOption,

@@ -4,8 +4,8 @@ import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Kubectl } from '#kube/kubectl.js';
 import { Release } from '#kube/release.js';
-import { findFreePortFrom, isFreePort } from '#launcher/ports.js';
-import { answersOk } from '#launcher/readiness.js';
+import { findFreePortFrom, isFreePort } from '#launcher/system/ports.js';
+import { answersOk } from '#launcher/system/readiness.js';
 import { allOptions, jsonOption, kubeOption, printJson, wholeNumber } from '../options.js';
 
 const defaultPort = 8080;

@@ -3,7 +3,7 @@ import { withCleanup } from '#hosts/cleanup.js';
 import type { LabEvent } from '#labs/lab.js';
 import { loadParams } from '#hosts/load/load-params.js';
 import { runLab } from '#labs/run-lab.js';
-import { stateArgument } from '#launcher/state-folder.js';
+import { stateArgument } from '#launcher/state/state-folder.js';
 import { invariant } from '#protocols/assert.js';
 import { describeIssue, labOptions } from '../lab-options.js';
 import { documentOf, eventsOption, newEventOutput, newTextOutput } from '../lab-output.js';

@@ -23,7 +23,7 @@ import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
 import { loadInCluster } from '#hosts/load/load-in-cluster.js';
 import { sampleCpu } from '#hosts/observe/cpu-use.js';
 import { newNodeCpuMeter } from '#kube/node-containers.js';
-import { findStateFolder } from '#launcher/state-folder.js';
+import { findStateFolder } from '#launcher/state/state-folder.js';
 import { findShop } from '../find-shop.js';
 import { openHost } from '../open-host.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';

@@ -1,12 +1,12 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { stringify } from 'yaml';
-import { planShop, portsNeeded } from '#launcher/plan.js';
+import { planShop, portsNeeded } from '#launcher/plan/plan.js';
 import { chartFolder } from '#launcher/repository.js';
-import { chooseValues, listStages, type Values } from '#launcher/topology.js';
-import { servicesOf } from '#launcher/values/declared-services.js';
-import { readOwnValues } from '#launcher/values/own-values.js';
-import { readSchema } from '#launcher/values/schema.js';
+import { chooseValues, listStages, type Values } from '#launcher/plan/topology.js';
+import { servicesOf } from '#launcher/plan/values/declared-services.js';
+import { readOwnValues } from '#launcher/plan/values/own-values.js';
+import { readSchema } from '#launcher/plan/values/schema.js';
 import { jsonOption, printJson } from '../options.js';
 import { publicKeyOf, signingKeyOf } from '#contract/key-files.js';
 

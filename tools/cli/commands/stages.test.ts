@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { describe as suite, expect, test } from '@jest/globals';
 
-import { listStages } from '#launcher/topology.js';
+import { listStages } from '#launcher/plan/topology.js';
 import { describe, tell } from './stages.js';
 
 const chart = resolve('charts/tristate');

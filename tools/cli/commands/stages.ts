@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 
-import { listStages, type Values } from '#launcher/topology.js';
-import { servicesOf } from '#launcher/values/declared-services.js';
+import { listStages, type Values } from '#launcher/plan/topology.js';
+import { servicesOf } from '#launcher/plan/values/declared-services.js';
 import { jsonOption, printJson, wholeNumber } from '../options.js';
 import { chartFolder } from '#launcher/repository.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';

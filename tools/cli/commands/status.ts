@@ -12,10 +12,10 @@ import {
   listMissing,
   nothingRuns,
   type ShopStatus,
-} from '#launcher/inspect-shop.js';
-import { isAlive } from '#launcher/process-table.js';
-import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/run-record.js';
-import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
+} from '#launcher/shop/inspect-shop.js';
+import { isAlive } from '#launcher/system/process-table.js';
+import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
+import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state/state-folder.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { alignColumns } from '../text-table.js';

@@ -4,8 +4,8 @@ import { splitList, toHalfWidth } from '#input/half-width.js';
 
 import { Failure } from '#client/failure.js';
 import { listStoreMembers } from '#client/store-members.js';
-import { listMissing } from '#launcher/inspect-shop.js';
-import { requireRun } from '#launcher/require-run.js';
+import { listMissing } from '#launcher/shop/inspect-shop.js';
+import { requireRun } from '#launcher/state/require-run.js';
 import { jsonOption, printJson, stateOption, type CommonOptions } from '../options.js';
 import { storeTable } from '../reports/store-table.js';
 

@@ -10,16 +10,16 @@ import { remoteTransports, type RemoteTransport } from '#contract/choices.js';
 import { splitList } from '#input/half-width.js';
 import { parseHttpUrl } from '#input/http-url.js';
 import { formerNameNotice, formerNames } from '#contract/former-names.js';
-import { prepareFaketime } from '#launcher/clocks/faketime.js';
-import { startDetached, startedDetached, tellStarter, valuesOfStarter } from '#launcher/detach.js';
+import { prepareFaketime } from '#launcher/faults/clocks/faketime.js';
+import { startDetached, startedDetached, tellStarter, valuesOfStarter } from '#launcher/supervisor/detach.js';
 import { recoverOptions } from '#launcher/evolve/restore-state.js';
-import { Launcher, type StartedLauncher } from '#launcher/launcher.js';
-import { runUntilStopped } from '#launcher/run-until-stopped.js';
-import { stateArgument, type StateFolder } from '#launcher/state-folder.js';
-import { defaultStage, stageNumbers, type ChosenValues } from '#launcher/topology.js';
-import { shopValues } from '#launcher/shop-values.js';
-import { readOwnValues, type ValuesOptions } from '#launcher/values/own-values.js';
-import { readSchema } from '#launcher/values/schema.js';
+import { Launcher, type StartedLauncher } from '#launcher/shop/launcher.js';
+import { runUntilStopped } from '#launcher/shop/run-until-stopped.js';
+import { stateArgument, type StateFolder } from '#launcher/state/state-folder.js';
+import { defaultStage, stageNumbers, type ChosenValues } from '#launcher/plan/topology.js';
+import { shopValues } from '#launcher/servers/shop-values.js';
+import { readOwnValues, type ValuesOptions } from '#launcher/plan/values/own-values.js';
+import { readSchema } from '#launcher/plan/values/schema.js';
 import {
   jsonOption,
   noUrlOption,

@@ -1,4 +1,4 @@
-import { valueAt, type Mapping } from '#launcher/values/mapping.js';
+import { valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
 import { nodePort, type Cluster } from './clusters.js';
 
 /** The address from which the pods of kind's first node see the connections to a NodePort. */

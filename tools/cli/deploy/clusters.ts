@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { Failure } from '#client/failure.js';
-import { findFreePortFrom } from '#launcher/ports.js';
+import { findFreePortFrom } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { loopbackProxies, minikubeMemory, type Engine } from './engine.js';
 import { qualifiedName } from './image-archive.js';

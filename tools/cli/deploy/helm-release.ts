@@ -1,6 +1,6 @@
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import type { Mapping } from '#launcher/values/mapping.js';
+import type { Mapping } from '#launcher/plan/values/mapping.js';
 import type { Workload } from './rollout-state.js';
 import { linesOf, type Shell, type Words } from './shell.js';
 

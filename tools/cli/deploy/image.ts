@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { alone } from '#bootstrap/alone.mjs';
 import { hashImageFiles } from '#bootstrap/image-files.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
-import { valueAt, type Mapping } from '#launcher/values/mapping.js';
+import { valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
 import { provideBaseImage, type BaseImage } from './base-image.js';
 import { listMissing, requireOnNodes, type Cluster } from './clusters.js';
 import { packChanges, writeArchive } from './image-archive.js';

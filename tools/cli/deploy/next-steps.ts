@@ -1,4 +1,4 @@
-import { valueAt, type Mapping } from '#launcher/values/mapping.js';
+import { valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
 import type { Cluster } from './clusters.js';
 import { releaseName } from './helm-release.js';
 import { defaultCluster, type DeployOptions } from './options.js';

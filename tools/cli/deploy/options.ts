@@ -1,8 +1,8 @@
 import { join, relative, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { chartFolder, repositoryRoot } from '#launcher/repository.js';
-import { findOverlay } from '#launcher/topology.js';
-import type { ValuesOptions } from '#launcher/values/own-values.js';
+import { findOverlay } from '#launcher/plan/topology.js';
+import type { ValuesOptions } from '#launcher/plan/values/own-values.js';
 import { wholeNumber } from '../options.js';
 import { addValuesOptions } from '../values-options.js';
 

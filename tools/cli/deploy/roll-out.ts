@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Failure } from '#client/failure.js';
-import { mergeValues } from '#launcher/values/mapping.js';
+import { mergeValues } from '#launcher/plan/values/mapping.js';
 import { releaseName, type HelmRelease } from './helm-release.js';
 import { planRollout } from './rollout-plan.js';
 import type { Workload } from './rollout-state.js';

@@ -2,8 +2,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { chartFolder } from '#launcher/repository.js';
-import { defaultStage, plainValues } from '#launcher/topology.js';
-import { valueAt, type Mapping } from '#launcher/values/mapping.js';
+import { defaultStage, plainValues } from '#launcher/plan/topology.js';
+import { valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
 import { saveImage } from './base-image.js';
 import { listMissing, requireOnNodes, type Cluster } from './clusters.js';
 import { writeArchive } from './image-archive.js';

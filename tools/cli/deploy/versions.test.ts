@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { mappingOf, mergeValues } from '#launcher/values/mapping.js';
+import { mappingOf, mergeValues } from '#launcher/plan/values/mapping.js';
 import { describeVersions, promote, replaceAll, startCanary, undoPromotion } from './versions.js';
 
 const apply = (values, change) =>

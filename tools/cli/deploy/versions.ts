@@ -3,9 +3,9 @@ import { basename } from 'node:path';
 import { Failure } from '#client/failure.js';
 import { canaryDefaults } from '#contract/canaries.js';
 import { isBuiltIn } from '#contract/service-names.js';
-import { canaryOf } from '#launcher/values/canaries.js';
-import { mergeValues, valueAt, type Mapping } from '#launcher/values/mapping.js';
-import type { ServiceValues } from '#launcher/values/values.js';
+import { canaryOf } from '#launcher/plan/values/canaries.js';
+import { mergeValues, valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
+import type { ServiceValues } from '#launcher/plan/values/values.js';
 import { isOfWorkingTree, repository } from './image.js';
 import type { Tags } from './program-tags.js';
 

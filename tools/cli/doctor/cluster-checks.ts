@@ -5,7 +5,7 @@ import { chartNeeds, readClusterRoom, type ClusterRoom, type Resources } from '#
 import { failed, gibibytes, isAtLeast, passed, warned, type Check } from './check.js';
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { chartFolder } from '#launcher/repository.js';
-import { findOverlay, type ValuesChoice } from '#launcher/topology.js';
+import { findOverlay, type ValuesChoice } from '#launcher/plan/topology.js';
 
 /**
  * Checks whether the chart fits into the cluster of kubectl's context.

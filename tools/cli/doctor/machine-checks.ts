@@ -3,14 +3,19 @@ import { statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
 import { shellWord } from '#bootstrap/shell-word.mjs';
-import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#launcher/folder-problem.js';
-import { inspectShop, listMissing } from '#launcher/inspect-shop.js';
-import { portsNeeded } from '#launcher/plan.js';
-import { findFreePorts, probePort } from '#launcher/ports.js';
-import { countServers, findShortage, readSegmentBudget } from '#launcher/postgres/segment-budget.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import { dataFolderOf, findStateFolder, stateArgument, type StateFolder } from '#launcher/state-folder.js';
-import type { Values } from '#launcher/topology.js';
+import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#launcher/state/folder-problem.js';
+import { inspectShop, listMissing } from '#launcher/shop/inspect-shop.js';
+import { portsNeeded } from '#launcher/plan/plan.js';
+import { findFreePorts, probePort } from '#launcher/system/ports.js';
+import { countServers, findShortage, readSegmentBudget } from '#launcher/servers/postgres/segment-budget.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import {
+  dataFolderOf,
+  findStateFolder,
+  stateArgument,
+  type StateFolder,
+} from '#launcher/state/state-folder.js';
+import type { Values } from '#launcher/plan/topology.js';
 import { failed, gibibyte, gibibytes, passed, warned, type Check } from './check.js';
 import { checkPrograms } from './program-checks.js';
 

@@ -5,11 +5,11 @@ import { explainMissingPostgres, listPostgres } from '#bootstrap/find-postgres.m
 import { findProgram } from '#bootstrap/find-program.mjs';
 import { findInstaller, withoutRoot } from '#bootstrap/installer.mjs';
 import { shopParts } from '#bootstrap/system-parts.mjs';
-import { listUsablePostgres, majorOfData } from '#launcher/data-folder.js';
-import { findWriteProblem } from '#launcher/folder-problem.js';
-import { dataFolderOf, type StateFolder } from '#launcher/state-folder.js';
-import { findSystemUser } from '#launcher/system-user.js';
-import type { Values } from '#launcher/values/values.js';
+import { listUsablePostgres, majorOfData } from '#launcher/state/data-folder.js';
+import { findWriteProblem } from '#launcher/state/folder-problem.js';
+import { dataFolderOf, type StateFolder } from '#launcher/state/state-folder.js';
+import { findSystemUser } from '#launcher/system/system-user.js';
+import type { Values } from '#launcher/plan/values/values.js';
 import { failed, isAtLeast, passed, warned, type Check } from './check.js';
 
 const versionTimeoutMs = 10_000;

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import type { Evolution } from '#contract/console/evolution.js';
 import { newTrialForTest } from '#experiments/report-for-test.js';
-import { planStage } from '#launcher/plan-stage.js';
+import { planStage } from '#launcher/plan/plan-stage.js';
 import { chartFolder } from '#launcher/repository.js';
-import { listStages } from '#launcher/topology.js';
+import { listStages } from '#launcher/plan/topology.js';
 import { renderEvolution } from './evolution-html.js';
 import { describeEvolution } from './evolution-text.js';
 

@@ -1,5 +1,5 @@
 import type { Capability } from '#hosts/lab-host.js';
-import { ShopInUse } from '#launcher/shop-lock.js';
+import { ShopInUse } from '#launcher/state/shop-lock.js';
 import type { LabEvent } from '#labs/lab.js';
 import type { RunEvent } from '#labs/run-lab.js';
 import type { AnyLabTexts } from './lab-texts.js';

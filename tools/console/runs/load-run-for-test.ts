@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findProcess } from '#launcher/process-table.js';
+import { findProcess } from '#launcher/system/process-table.js';
 
 /** Records a load test that measures as long as this process runs. @returns its id */
 export function recordLoadRun(runsFolder: string): string {

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { RunSummary } from '#contract/console/runs.js';
-import type { ProcessId } from '#launcher/process-table.js';
+import type { ProcessId } from '#launcher/system/process-table.js';
 import type { OutputFiles } from './command-line.js';
 
 /** Data with which the console follows a run again after a restart. */

@@ -1,4 +1,4 @@
-import { isAlive, signal } from '#launcher/process-table.js';
+import { isAlive, signal } from '#launcher/system/process-table.js';
 import type { ExperimentEvent } from '#contract/console/experiment.js';
 import type { RunEvent, RunState, RunSummary, ShopChange } from '#contract/console/runs.js';
 import { toRunEvent } from './experiment-events.js';

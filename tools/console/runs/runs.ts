@@ -7,7 +7,7 @@ import type { ExperimentFile, ExperimentRunEvent } from '#contract/console/exper
 import { argumentsOf, commandOf } from '#contract/console/run-arguments.js';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { NewRun, RunEvent, RunSummary } from '#contract/console/runs.js';
-import { findProcess } from '#launcher/process-table.js';
+import { findProcess } from '#launcher/system/process-table.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { writeExperiment } from './experiment-files.js';
 import { ConsoleProblem } from '../http/console-problem.js';

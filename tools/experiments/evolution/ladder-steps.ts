@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import type { LadderVariant } from '#contract/console/evolution.js';
-import { planStage } from '#launcher/plan-stage.js';
-import { shopValues } from '#launcher/shop-values.js';
-import { overlay, type Mapping } from '#launcher/values/mapping.js';
-import { planMachines } from '#launcher/values/plan-machines.js';
+import { planStage } from '#launcher/plan/plan-stage.js';
+import { shopValues } from '#launcher/servers/shop-values.js';
+import { overlay, type Mapping } from '#launcher/plan/values/mapping.js';
+import { planMachines } from '#launcher/plan/values/plan-machines.js';
 import { invariant } from '#protocols/assert.js';
 import type { Variant } from '../file/experiment.js';
 import { openShipped } from '../file/find-file.js';

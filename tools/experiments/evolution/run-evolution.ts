@@ -4,7 +4,7 @@ import type { TrialPhase } from '#contract/console/experiment.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
 import { chartFolder } from '#launcher/repository.js';
-import { stageNumbers } from '#launcher/topology.js';
+import { stageNumbers } from '#launcher/plan/topology.js';
 import { invariant } from '#protocols/assert.js';
 import type { Variant } from '../file/experiment.js';
 import { definitionOf } from '../figures/catalogue.js';

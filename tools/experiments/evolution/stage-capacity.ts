@@ -5,7 +5,7 @@ import { busyPercent, isInstance } from '#contract/machines.js';
 import { countLimitedInstances, type Capacity } from '#hosts/load/find-capacity.js';
 import { withoutQuotas } from '#hosts/load/without-quotas.js';
 import { busiestMachines } from '#hosts/observe/cpu-use.js';
-import { valueAt } from '#launcher/values/mapping.js';
+import { valueAt } from '#launcher/plan/values/mapping.js';
 import { boundsOf, defaultMaxP99Ms } from '#load/capacity-search.js';
 import { median } from '#load/median.js';
 import { describeRecording } from '../run-experiment.js';

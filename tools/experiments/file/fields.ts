@@ -3,7 +3,7 @@ import { formatDuration, parseDuration } from '#input/duration.js';
 import { toHalfWidth } from '#input/half-width.js';
 import { closeNames, hintFor } from '#input/hints.js';
 import { findName } from '#input/names.js';
-import { isMapping } from '#launcher/values/mapping.js';
+import { isMapping } from '#launcher/plan/values/mapping.js';
 
 /** Returns the error text for an unknown word, for example `unknown key "rat": did you mean rate?`. */
 export function unknownWord(what: string, word: string, known: readonly string[]): string {

@@ -1,5 +1,5 @@
 import type { SettingsChange } from '#contract/control/settings.js';
-import { overlay } from '#launcher/values/mapping.js';
+import { overlay } from '#launcher/plan/values/mapping.js';
 import { toHeaderLines } from '#load/request-headers.js';
 import { defaultRetry, findHedgeProblem } from '#load/retry-policy.js';
 import { defaultWeights } from '#load/scenarios.js';

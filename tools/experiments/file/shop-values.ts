@@ -1,12 +1,12 @@
 import { findName } from '#input/names.js';
-import { ofMachines } from '#launcher/values/plan-machines.js';
+import { ofMachines } from '#launcher/plan/values/plan-machines.js';
 import { chartFolder } from '#launcher/repository.js';
-import { withCurrentNames } from '#launcher/values/former-values.js';
-import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '#launcher/values/mapping.js';
-import { checkValues, readSchema } from '#launcher/values/schema.js';
-import { withSchemaTypes } from '#launcher/values/typed-values.js';
-import { readValuesFile } from '#launcher/values/values-file.js';
-import type { Values } from '#launcher/values/values.js';
+import { withCurrentNames } from '#launcher/plan/values/former-values.js';
+import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
+import { checkValues, readSchema } from '#launcher/plan/values/schema.js';
+import { withSchemaTypes } from '#launcher/plan/values/typed-values.js';
+import { readValuesFile } from '#launcher/plan/values/values-file.js';
+import type { Values } from '#launcher/plan/values/values.js';
 import { unknownWord } from './fields.js';
 import type { Path, Source } from './source.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseValues } from '#launcher/values/values-file.js';
+import { parseValues } from '#launcher/plan/values/values-file.js';
 import { readExperiment } from './read-experiment.js';
 import { Source } from './source.js';
 

@@ -13,7 +13,7 @@ import { Failure } from '#client/failure.js';
 import type { FileProblem } from '#contract/console/experiment.js';
 import { findName } from '#input/names.js';
 import { findTypingMistake, tidyYaml } from '#input/pasted-text.js';
-import { findDeepNesting, requireShallow, tooDeep } from '#launcher/values/nesting.js';
+import { findDeepNesting, requireShallow, tooDeep } from '#launcher/plan/values/nesting.js';
 
 export type Path = readonly PropertyKey[];
 

@@ -1,5 +1,5 @@
 import { needsProxy } from '#hosts/disturbance.js';
-import { defaultStage } from '#launcher/topology.js';
+import { defaultStage } from '#launcher/plan/topology.js';
 import type { Experiment, Variant } from '../file/experiment.js';
 
 /** True if any variant's timeline breaks or delays the network. Then the shops of all variants get TCP proxies. */

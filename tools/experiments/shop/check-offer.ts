@@ -3,7 +3,7 @@ import { clusterOfMember, serverName } from '#contract/database/cluster-names.js
 import { explainMissingFault } from '#hosts/check-target.js';
 import type { Target } from '#hosts/disturbance.js';
 import { explainUnclearRole, parseDatabaseRole } from '#hosts/database-roles.js';
-import { valueAt } from '#launcher/values/mapping.js';
+import { valueAt } from '#launcher/plan/values/mapping.js';
 import type { Action, Experiment, Step, Variant } from '../file/experiment.js';
 import { definitionOf } from '../figures/catalogue.js';
 import { unknownWord } from '../file/fields.js';

@@ -1,7 +1,7 @@
 import type { Target } from '#hosts/disturbance.js';
 import type { LabHost } from '#hosts/lab-host.js';
 import { sampleCpu, type CpuUse } from '#hosts/observe/cpu-use.js';
-import { leavesOf } from '#launcher/values/mapping.js';
+import { leavesOf } from '#launcher/plan/values/mapping.js';
 import type { Experiment, Variant } from '../file/experiment.js';
 import { checkOffers } from './check-offer.js';
 import type { ExperimentShop, ShopOffer, ShopProvider } from './experiment-shop.js';

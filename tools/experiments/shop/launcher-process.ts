@@ -1,7 +1,7 @@
 // The launcher of an experiment's own shop. It is a process of its own, so that it can remove the shop also when the
 // experiment is killed: the end of the channel to its parent is its signal to stop.
-import { LocalShop } from '#launcher/local-shop.js';
-import type { Mapping } from '#launcher/values/mapping.js';
+import { LocalShop } from '#launcher/shop/local-shop.js';
+import type { Mapping } from '#launcher/plan/values/mapping.js';
 import { findPorts, removeShop } from './shop-folders.js';
 
 export interface StartRequest {

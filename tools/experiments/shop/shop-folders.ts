@@ -3,12 +3,12 @@ import { lstatSync, readdirSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { errorCode } from '#client/error-code.js';
-import { deleteData } from '#launcher/data-folder.js';
-import { endLeftOvers } from '#launcher/left-overs.js';
-import { findFreePorts, probePort } from '#launcher/ports.js';
-import { findProcess } from '#launcher/process-table.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import { deleteStateFolder, findStateFolder } from '#launcher/state-folder.js';
+import { deleteData } from '#launcher/state/data-folder.js';
+import { endLeftOvers } from '#launcher/shop/left-overs.js';
+import { findFreePorts, probePort } from '#launcher/system/ports.js';
+import { findProcess } from '#launcher/system/process-table.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import { deleteStateFolder, findStateFolder } from '#launcher/state/state-folder.js';
 
 /** The name contains the pid of the experiment, so that a later one can tell whether the folder is still in use. */
 const folderName = /^tristate-experiment-(\d+)-[\da-f]+$/;

@@ -3,7 +3,7 @@ import { Failure } from '#client/failure.js';
 import type { SettingsChange } from '#contract/control/settings.js';
 import { currentProcess } from '#contract/former-names.js';
 import type { LabHost } from '#hosts/lab-host.js';
-import { overlay, type Mapping } from '#launcher/values/mapping.js';
+import { overlay, type Mapping } from '#launcher/plan/values/mapping.js';
 import type { Adjustment } from '../file/experiment.js';
 
 /** The settings and the balancing of a shop during a trial: its own ones, below the changes that are in force. */

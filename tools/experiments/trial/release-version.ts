@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ReleaseRequest } from '#contract/release.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { readValuesFile } from '#launcher/values/values-file.js';
+import { readValuesFile } from '#launcher/plan/values/values-file.js';
 import { badVersions, type ReleaseAction } from '../file/experiment.js';
 
 type Canaries = Readonly<Record<string, { readonly canary: { readonly program: string } }>>;

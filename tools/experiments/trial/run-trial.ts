@@ -4,7 +4,7 @@ import { besideLoad } from '#hosts/load/beside-load.js';
 import { warmUp } from '#hosts/load/find-capacity.js';
 import { isStarved, type CpuUse } from '#hosts/observe/cpu-use.js';
 import { withVersions } from '#hosts/observe/versions.js';
-import { findLiveRun } from '#launcher/run-record.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
 import type { LoadResult } from '#load/load-result.js';
 import type { LoadProgress } from '#load/run-load.js';
 import type { Variant } from '../file/experiment.js';

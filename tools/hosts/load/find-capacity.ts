@@ -1,9 +1,9 @@
 import type { MembersClient } from '#client/members-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { isInstance } from '#contract/machines.js';
-import { listCpuTimes } from '#launcher/cpu-times.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { listCpuTimes } from '#launcher/system/cpu-times.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import {
   boundsOf,
   estimateThroughput,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { LauncherClient } from '#client/launcher-client.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 
 /**
  * Runs a warm-up while the machines of a shop have no CPU quota. V8 needs seconds of CPU time to optimize a service,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { listCpuTimes, parseCpuLine } from '#launcher/cpu-times.js';
+import { listCpuTimes, parseCpuLine } from '#launcher/system/cpu-times.js';
 import { isStarved, loadTester, useBetween } from './cpu-use.js';
 
 const names = new Map([

@@ -1,9 +1,9 @@
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MachineLoad, MachineLoads, ShopMachines } from '#contract/machines.js';
-import { includesEndedChildren, listCpuTimes, type CpuTime } from '#launcher/cpu-times.js';
-import { findLiveRun } from '#launcher/run-record.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import { includesEndedChildren, listCpuTimes, type CpuTime } from '#launcher/system/cpu-times.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 
 /** Who has used the CPU of this machine during some time. All values are in cores. */
 export interface CpuUse {

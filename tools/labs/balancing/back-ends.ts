@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ForkedProcess } from '#hosts/forked-process.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
-import { findFreePorts } from '#launcher/ports.js';
+import { findFreePorts } from '#launcher/system/ports.js';
 import type { BackEndSpec } from './compare-scenario.js';
 
 const program = join(import.meta.dirname, 'back-end-process.js');

@@ -7,10 +7,10 @@ import { renderFrontDoor } from '#nginx/front-door.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import { Failure } from '#client/failure.js';
-import { findServer } from '#launcher/find-server.js';
-import { errorLogArguments } from '#launcher/nginx.js';
-import { findFreePorts } from '#launcher/ports.js';
-import { answersOk } from '#launcher/readiness.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { errorLogArguments } from '#launcher/servers/nginx.js';
+import { findFreePorts } from '#launcher/system/ports.js';
+import { answersOk } from '#launcher/system/readiness.js';
 import { waitFor } from '#client/wait-for.js';
 import type { Balancer } from './balancer.js';
 

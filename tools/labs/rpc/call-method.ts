@@ -4,7 +4,7 @@ import { Failure } from '#client/failure.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { serviceNames } from '#contract/service-names.js';
 import { findName } from '#input/names.js';
-import type { StateFolder } from '#launcher/state-folder.js';
+import type { StateFolder } from '#launcher/state/state-folder.js';
 import { callersOf } from '#service-kit/auth/callers.js';
 import { KnownCallees } from '#service-kit/balancing/known-callees.js';
 import type { CallResult, ServiceClients } from '#service-kit/calls/service-clients.js';

@@ -4,7 +4,7 @@
  */
 import { Failure } from '#client/failure.js';
 import { findOpenTransactions, type OpenTransaction } from '#database/evolve/open-transactions.js';
-import type { Inspection } from '../deletion/inspect-databases.js';
+import type { Inspection } from '../state/deletion/inspect-databases.js';
 import { listData, switchCommand } from './opened-data.js';
 import { serverOf, type ShopDatabases } from './shop-databases.js';
 

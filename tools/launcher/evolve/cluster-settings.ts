@@ -3,10 +3,10 @@ import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { serverName } from '#contract/database/cluster-names.js';
 import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
-import type { PlannedStage } from '../plan.js';
-import { retrySetUp } from '../retry-set-up.js';
-import type { ShopParts } from '../shop-parts.js';
-import type { Values } from '../topology.js';
+import type { PlannedStage } from '../plan/plan.js';
+import { retrySetUp } from '../supervisor/retry-set-up.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import type { Values } from '../plan/topology.js';
 import type { SettingsByCluster } from './stage-state.js';
 
 /** Returns a client for the stage's `database-failover` service, or undefined if the stage has no such service. */

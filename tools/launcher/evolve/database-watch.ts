@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { EvolveOutage } from '#contract/evolve.js';
 import { Connections } from '#database/evolve/connections.js';
 import { findOpenTransactions, type OpenTransaction } from '#database/evolve/open-transactions.js';
-import type { ShopParts } from '../shop-parts.js';
+import type { ShopParts } from '../servers/shop-parts.js';
 import { serverOf, ShopDatabases } from './shop-databases.js';
 import { Late } from './waits.js';
 

@@ -2,9 +2,9 @@ import { closeSync, fsyncSync, openSync, renameSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import type { Move } from '#database/evolve/moves.js';
-import type { DetachedOptions } from '../detach.js';
-import { dataFolderOf, readJson, type StateFolder } from '../state-folder.js';
-import type { OwnValues } from '../values/own-values.js';
+import type { DetachedOptions } from '../supervisor/detach.js';
+import { dataFolderOf, readJson, type StateFolder } from '../state/state-folder.js';
+import type { OwnValues } from '../plan/values/own-values.js';
 import { convertRun, type FormerRun } from './former-records.js';
 import type { StageState } from './stage-state.js';
 

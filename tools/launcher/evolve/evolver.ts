@@ -12,12 +12,12 @@ import {
   type Refusal,
 } from '#contract/evolve.js';
 import { phasesOf, type EvolveFailpoint, type EvolveMethod } from '#protocols/evolve/phases.js';
-import type { DetachedOptions } from '../detach.js';
-import { isAlive } from '../process-table.js';
-import type { ShopParts } from '../shop-parts.js';
-import type { ShopValuesOptions } from '../shop-values.js';
-import { stateArgument } from '../state-folder.js';
-import { noOwnValues, type OwnValues } from '../values/own-values.js';
+import type { DetachedOptions } from '../supervisor/detach.js';
+import { isAlive } from '../system/process-table.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import type { ShopValuesOptions } from '../servers/shop-values.js';
+import { stateArgument } from '../state/state-folder.js';
+import { noOwnValues, type OwnValues } from '../plan/values/own-values.js';
 import { applyClusterSettings, withoutPromotions } from './cluster-settings.js';
 import { DatabaseWatch } from './database-watch.js';
 import { readEvolveRecord, stateOf, updateEvolveRecord } from './evolve-record.js';

@@ -1,5 +1,5 @@
-import type { ShopParts } from '../shop-parts.js';
-import type { Mapping } from '../values/mapping.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import type { Mapping } from '../plan/values/mapping.js';
 import { readEvolveRecord } from './evolve-record.js';
 import { describeOtherData, recordOpenedData, upOptionsOf } from './opened-data.js';
 import { restoreState } from './restore-state.js';

@@ -4,10 +4,10 @@
  */
 import { sharedCluster } from '#contract/database/cluster-names.js';
 import { chartFolder } from '../repository.js';
-import type { StateFolder } from '../state-folder.js';
-import { chooseValues, defaultStage, plainValues, type Values } from '../topology.js';
-import { overlay, valueAt, type Mapping } from '../values/mapping.js';
-import { noOwnValues, type OwnValues } from '../values/own-values.js';
+import type { StateFolder } from '../state/state-folder.js';
+import { chooseValues, defaultStage, plainValues, type Values } from '../plan/topology.js';
+import { overlay, valueAt, type Mapping } from '../plan/values/mapping.js';
+import { noOwnValues, type OwnValues } from '../plan/values/own-values.js';
 import type { RecordedRun } from './evolve-record.js';
 import { readStageState, type ClusterSettings } from './stage-state.js';
 

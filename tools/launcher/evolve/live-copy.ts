@@ -12,9 +12,9 @@ import {
   readCopyProgress,
   setMark,
 } from '#database/evolve/logical-replication.js';
-import type { PlannedMember, PlannedStage } from '../plan.js';
-import { connectAsSuperuser } from '../postgres/roles.js';
-import type { ShopParts } from '../shop-parts.js';
+import type { PlannedMember, PlannedStage } from '../plan/plan.js';
+import { connectAsSuperuser } from '../servers/postgres/roles.js';
+import type { ShopParts } from '../servers/shop-parts.js';
 import { alterSystem } from './end-step.js';
 import { updateRecordedStep } from './evolve-record.js';
 import { serverOf, type ShopDatabases } from './shop-databases.js';

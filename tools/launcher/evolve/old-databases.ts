@@ -5,10 +5,10 @@
 import { Failure } from '#client/failure.js';
 import type { DeleteOldRequest } from '#contract/evolve.js';
 import { writeBlockedAs } from '#database/evolve/write-block.js';
-import { deleteGuarded, type DeletionOutcome } from '../deletion/guard.js';
-import type { Inspection } from '../deletion/inspect-databases.js';
-import type { ShopParts } from '../shop-parts.js';
-import { stateArgument, type StateFolder } from '../state-folder.js';
+import { deleteGuarded, type DeletionOutcome } from '../state/deletion/guard.js';
+import type { Inspection } from '../state/deletion/inspect-databases.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import { stateArgument, type StateFolder } from '../state/state-folder.js';
 import { refuseOpenSessions } from './blocking-clients.js';
 import { hasFailedOver } from './end-step.js';
 import { readEvolveRecord } from './evolve-record.js';

@@ -1,11 +1,11 @@
 /** Builds the messages that tell the user which stage has which data, and the commands that start those stages. */
 import { writeBlockedAs } from '#database/evolve/write-block.js';
-import { placementOf } from '../plan.js';
-import { existingRoles } from '../postgres/roles.js';
+import { placementOf } from '../plan/plan.js';
+import { existingRoles } from '../servers/postgres/roles.js';
 import { chartFolder } from '../repository.js';
-import type { ShopParts, ShopSite } from '../shop-parts.js';
-import { stateArgument, type StateFolder } from '../state-folder.js';
-import { readValues, type Values } from '../topology.js';
+import type { ShopParts, ShopSite } from '../servers/shop-parts.js';
+import { stateArgument, type StateFolder } from '../state/state-folder.js';
+import { readValues, type Values } from '../plan/topology.js';
 import { readEvolveRecord, updateEvolveRecord, type RecordedData } from './evolve-record.js';
 import { ShopDatabases } from './shop-databases.js';
 import { differencesFromStage, setOptionsOf } from './stage-values.js';

@@ -1,9 +1,9 @@
 import { Failure } from '#client/failure.js';
 import type { EvolveRequest } from '#contract/evolve.js';
-import { shopValues, type ShopValuesOptions } from '../shop-values.js';
-import { stateArgument } from '../state-folder.js';
-import type { ChosenValues } from '../topology.js';
-import { noOwnValues } from '../values/own-values.js';
+import { shopValues, type ShopValuesOptions } from '../servers/shop-values.js';
+import { stateArgument } from '../state/state-folder.js';
+import type { ChosenValues } from '../plan/topology.js';
+import { noOwnValues } from '../plan/values/own-values.js';
 import { planSteps, type PlannedStep } from './plan-steps.js';
 import { recoverOptions } from './restore-state.js';
 import { planStageState, valuesInForce, type StageState } from './stage-state.js';

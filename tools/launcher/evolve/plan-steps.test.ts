@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { chartFolder } from '../repository.js';
-import { listStages } from '../topology.js';
+import { listStages } from '../plan/topology.js';
 import { planSteps } from './plan-steps.js';
 import { neededBytes } from './refusals.js';
 

@@ -10,12 +10,12 @@ import {
   withClusters,
   type PlannedStage,
   type ShopPlan,
-} from '../plan.js';
-import { findFreePorts } from '../ports.js';
-import { reservedPorts } from '../reserved-ports.js';
-import type { ShopParts } from '../shop-parts.js';
-import type { Values } from '../topology.js';
-import { hasSplitData, layoutOf } from '../values/layout.js';
+} from '../plan/plan.js';
+import { findFreePorts } from '../system/ports.js';
+import { reservedPorts } from '../plan/reserved-ports.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import type { Values } from '../plan/topology.js';
+import { hasSplitData, layoutOf } from '../plan/values/layout.js';
 
 export interface PlannedStep {
   readonly from: Values;

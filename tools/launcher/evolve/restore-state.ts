@@ -4,16 +4,16 @@
  */
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import type { DetachedOptions } from '../detach.js';
-import { placementOf } from '../plan.js';
-import type { ShopParts } from '../shop-parts.js';
-import { atOtherStage, shopValues, type ShopValuesOptions } from '../shop-values.js';
-import { findStateFolder, stateArgument, type StateFolder } from '../state-folder.js';
-import { applyStoredSettings } from '../stored-settings.js';
-import { defaultStage, type Values } from '../topology.js';
-import { servicesWithoutProgram } from '../values/declared-services.js';
-import { layoutOf } from '../values/layout.js';
-import { leavesOf, mergeValues, overlay, valueAt, type Mapping } from '../values/mapping.js';
+import type { DetachedOptions } from '../supervisor/detach.js';
+import { placementOf } from '../plan/plan.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import { atOtherStage, shopValues, type ShopValuesOptions } from '../servers/shop-values.js';
+import { findStateFolder, stateArgument, type StateFolder } from '../state/state-folder.js';
+import { applyStoredSettings } from '../servers/stored-settings.js';
+import { defaultStage, type Values } from '../plan/topology.js';
+import { servicesWithoutProgram } from '../plan/values/declared-services.js';
+import { layoutOf } from '../plan/values/layout.js';
+import { leavesOf, mergeValues, overlay, valueAt, type Mapping } from '../plan/values/mapping.js';
 import { applyClusterSettings, usesStore, writeClusterSettings } from './cluster-settings.js';
 import { readEvolveRecord, stateOf, updateEvolveRecord, type RecordedRun } from './evolve-record.js';
 import { readStageState, type SettingsByCluster } from './stage-state.js';

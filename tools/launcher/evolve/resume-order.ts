@@ -1,8 +1,8 @@
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { internalOrdersPrefix } from '#contract/gate.js';
-import type { PlannedStage } from '../plan.js';
-import type { ShopParts } from '../shop-parts.js';
+import type { PlannedStage } from '../plan/plan.js';
+import type { ShopParts } from '../servers/shop-parts.js';
 
 /** Asks an instance of the stage to resume a PENDING order, which has the same effect as a retry by the customer. */
 export async function resumeOrder(shop: ShopParts, { plan }: PlannedStage, id: string): Promise<void> {

@@ -2,9 +2,9 @@
 import type { SynchronousMode } from '#contract/choices.js';
 import { serverName } from '#contract/database/cluster-names.js';
 import type { EvolveServers } from '#contract/evolve.js';
-import { clustersOf } from '../plan.js';
-import type { ShopParts } from '../shop-parts.js';
-import { layoutOf } from '../values/layout.js';
+import { clustersOf } from '../plan/plan.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import { layoutOf } from '../plan/values/layout.js';
 import { failoverOf } from './cluster-settings.js';
 import { serverOf, type ShopDatabases } from './shop-databases.js';
 import type { StageState } from './stage-state.js';

@@ -17,9 +17,9 @@ import { readNewShop, type NewShop } from '#database/evolve/new-shop.js';
 import { findOwnObjects } from '#database/evolve/schema-objects.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
-import { serverOf, type ClusterFiles, type GuardedDatabases } from '../deletion/guarded-databases.js';
-import { databasesOf } from '../plan.js';
-import { findFreePorts } from '../ports.js';
+import { serverOf, type ClusterFiles, type GuardedDatabases } from '../state/deletion/guarded-databases.js';
+import { databasesOf } from '../plan/plan.js';
+import { findFreePorts } from '../system/ports.js';
 import {
   connectAsSuperuser,
   existingRoles,
@@ -27,9 +27,9 @@ import {
   passwordOf,
   passwordPath,
   superuser,
-} from '../postgres/roles.js';
-import type { ShopParts } from '../shop-parts.js';
-import { readUsers } from '../users.js';
+} from '../servers/postgres/roles.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import { readUsers } from '../state/users.js';
 import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';
 import { untilAborted } from './waits.js';
 

@@ -12,8 +12,8 @@ import {
   smokeTestAccounts,
 } from '#database/evolve/smoke-test-orders.js';
 import type { Sign } from '#service-kit/auth/tokens.js';
-import { placementOf, type PlannedStage } from '../plan.js';
-import type { ShopParts } from '../shop-parts.js';
+import { placementOf, type PlannedStage } from '../plan/plan.js';
+import type { ShopParts } from '../servers/shop-parts.js';
 import { resumeOrder } from './resume-order.js';
 import type { ShopDatabases } from './shop-databases.js';
 

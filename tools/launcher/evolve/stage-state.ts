@@ -1,10 +1,10 @@
 /** The complete state of a stage. A run plans it before the first step, and afterwards only reads it. */
 import { synchronousModes, type FailoverMode, type SynchronousMode } from '#contract/choices.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
-import { clustersOf } from '../plan.js';
-import type { StateFolder } from '../state-folder.js';
-import type { Values } from '../topology.js';
-import { valueAt, type Mapping } from '../values/mapping.js';
+import { clustersOf } from '../plan/plan.js';
+import type { StateFolder } from '../state/state-folder.js';
+import type { Values } from '../plan/topology.js';
+import { valueAt, type Mapping } from '../plan/values/mapping.js';
 import type { PlannedStep } from './plan-steps.js';
 
 /** The settings that `tristate database` can change at run time. They may therefore differ from the values. */

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { chartFolder, repositoryRoot } from '../repository.js';
-import { shopValues } from '../shop-values.js';
-import { readOwnValues } from '../values/own-values.js';
-import { readSchema } from '../values/schema.js';
+import { shopValues } from '../servers/shop-values.js';
+import { readOwnValues } from '../plan/values/own-values.js';
+import { readSchema } from '../plan/values/schema.js';
 import { planSteps } from './plan-steps.js';
 import { describeReplaced, differencesFromStage, setOptionsOf, valuesOnTheWay } from './stage-values.js';
 

@@ -2,10 +2,10 @@
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { isBuiltIn } from '#contract/service-names.js';
 import { chartFolder } from '../repository.js';
-import { atOtherStage, shopValues, type ShopValuesOptions } from '../shop-values.js';
-import { differences, plainValues, type ChosenValues, type Values } from '../topology.js';
-import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '../values/mapping.js';
-import { noOwnValues, type OwnValues } from '../values/own-values.js';
+import { atOtherStage, shopValues, type ShopValuesOptions } from '../servers/shop-values.js';
+import { differences, plainValues, type ChosenValues, type Values } from '../plan/topology.js';
+import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '../plan/values/mapping.js';
+import { noOwnValues, type OwnValues } from '../plan/values/own-values.js';
 import type { PlannedStep } from './plan-steps.js';
 
 /** Matches the values that take effect only when a server restarts. A step does not restart these servers. */

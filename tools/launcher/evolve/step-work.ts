@@ -5,10 +5,10 @@ import { countSettled, findHalfDone, resumeAll } from '#database/evolve/half-don
 import { sourcesOf, targetsOf } from '#database/evolve/moves.js';
 import { blockSourceWrites, blockTargetWrites, removeWriteBlocks } from '#database/evolve/write-block.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
-import { placementOf, type PlannedStage } from '../plan.js';
-import type { ShopParts } from '../shop-parts.js';
-import { openStateFolder } from '../state-folder.js';
-import { addedServices } from '../values/declared-services.js';
+import { placementOf, type PlannedStage } from '../plan/plan.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import { openStateFolder } from '../state/state-folder.js';
+import { addedServices } from '../plan/values/declared-services.js';
 import { endRecordedStep } from './end-step.js';
 import { readEvolveRecord, updateRecordedRun } from './evolve-record.js';
 import { withMovedData } from './opened-data.js';

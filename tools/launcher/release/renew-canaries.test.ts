@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { canaryOf } from '../values/canaries.js';
-import { mergeValues } from '../values/mapping.js';
+import { canaryOf } from '../plan/values/canaries.js';
+import { mergeValues } from '../plan/values/mapping.js';
 import { renewCanaries } from './renew-canaries.js';
 
 const withCanary = (canary) => ({ services: { account: { canary } } });

@@ -1,6 +1,6 @@
 import { Failure } from '#client/failure.js';
-import { isMapping, mappingOf, overlay, valueAt, type Mapping } from '../values/mapping.js';
-import type { Values } from '../values/values.js';
+import { isMapping, mappingOf, overlay, valueAt, type Mapping } from '../plan/values/mapping.js';
+import type { Values } from '../plan/values/values.js';
 
 /**
  * Completes the values of `release start`. A canary that was removed with `replicas: 0` leaves its values behind, and a

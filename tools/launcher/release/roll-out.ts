@@ -7,11 +7,11 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { MembersClient } from '#client/members-client.js';
 import { waitFor } from '#client/wait-for.js';
 import { planNextStage } from '../evolve/plan-steps.js';
-import type { PlannedService, PlannedStage } from '../plan.js';
-import type { ProcessPlan } from '../process-supervisor.js';
-import { watchers } from '../services.js';
-import type { ShopParts } from '../shop-parts.js';
-import type { Values } from '../topology.js';
+import type { PlannedService, PlannedStage } from '../plan/plan.js';
+import type { ProcessPlan } from '../supervisor/process-supervisor.js';
+import { watchers } from '../servers/services.js';
+import type { ShopParts } from '../servers/shop-parts.js';
+import type { Values } from '../plan/topology.js';
 
 /** Longer than a stopping instance needs to be taken out of load balancing and to finish its requests. */
 const stopTimeoutMs = 10_500;

@@ -1,0 +1,127 @@
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+
+import type { Declarations } from '#contract/declarations.js';
+import { isBuiltIn, serviceNames, type ServiceName } from '#contract/service-names.js';
+import { hintFor } from '#input/hints.js';
+import { repositoryRoot } from '../../repository.js';
+import { canaryOf } from './canaries.js';
+import type { ServiceValues, Values } from './values.js';
+
+type Services = Pick<Values, 'services'>;
+type Entry = readonly [ServiceName, ServiceValues];
+
+/** The built-in services, and then the added ones that have instances. */
+export function servicesOf(values: Services): Entry[] {
+  return [...serviceNames.map((name): Entry => [name, values.services[name]]), ...addedServices(values)];
+}
+
+/** The running services that the values add to the built-in ones. */
+export function addedServices({ services }: Services): Entry[] {
+  return Object.entries(services)
+    .filter(([name, { replicas }]) => !isBuiltIn(name) && replicas > 0)
+    .sort(([left], [right]) => (left < right ? -1 : 1));
+}
+
+/** The declarations that each process receives. _declarations.tpl has the same rule. */
+export function declarationsOf(values: Services): Declarations {
+  return Object.fromEntries(
+    servicesOf(values).map(([name, { routes, calls, participant, orderBranch, timeoutMs }]) => [
+      name,
+      { routes, calls, participant, orderBranch, timeoutMs },
+    ]),
+  );
+}
+
+/** File that Node runs. The build writes this file for each folder with a main.ts. */
+export function programOf(service: ServiceName, { services }: Services): string {
+  return fileOfProgram(services[service]?.program || service);
+}
+
+/** Returns the JavaScript file that Node runs for the chart value `services.NAME.program`. */
+export function fileOfProgram(program: string): string {
+  if (/\.[cm]?js$/.test(program)) return resolve(repositoryRoot, program);
+  return join(repositoryRoot, 'dist/bundle/services', basename(program), 'main.js');
+}
+
+export function missingPrograms(values: Services): string[] {
+  const named = servicesOf(values)
+    .filter(([, { replicas }]) => replicas > 0)
+    .flatMap(([name, service]) => [
+      { key: `services.${name}.program`, program: service.program },
+      { key: `services.${name}.canary.program`, program: canaryOf(service)?.program },
+    ]);
+  return named.flatMap(({ key, program }) =>
+    !program || existsSync(fileOfProgram(program))
+      ? []
+      : `${key} is ${program}, but ${fileOfProgram(program)} does not exist: ` +
+        'name a folder with a main.ts, or a JavaScript file',
+  );
+}
+
+export function servicesWithoutProgram(values: Services): ReturnType<typeof addedServices> {
+  return addedServices(values).filter(([name]) => !existsSync(programOf(name, values)));
+}
+
+/** The added services for which this topology has no coordinator, or no nginx. */
+export function servicesWithoutPlace(values: Values): ServiceName[] {
+  const hasCoordinator = values.services.coordinator.replicas > 0;
+  return addedServices(values)
+    .filter(([, { participant }]) => !values.frontDoor.enabled || (participant === true && !hasCoordinator))
+    .map(([name]) => name);
+}
+
+/** Declarations that contradict each other, each with its fix. _declarations.tpl has the same checks. */
+export function ofDeclarations(values: Values): string[] {
+  return [
+    ...unknownCallees(values),
+    ...sharedRoutes(values),
+    ...addedServices(values).flatMap((entry) => ofAddedService(entry, values)),
+  ];
+}
+
+function unknownCallees({ services }: Services): string[] {
+  const names = Object.keys(services).sort();
+  return Object.entries(services).flatMap(([name, { calls = [] }]) =>
+    calls
+      .filter((callee) => !names.includes(callee))
+      .map(
+        (callee) =>
+          `services.${name}.calls names ${callee}, which is not a service: ${hintFor(callee, names)}`,
+      ),
+  );
+}
+
+function sharedRoutes(values: Services): string[] {
+  const all = servicesOf(values).flatMap(([name, { routes = [] }]) =>
+    routes.map((route) => ({ name, route })),
+  );
+  return all.flatMap(({ name, route }) => {
+    const owner = all.find((other) => other.route === route)?.name;
+    if (owner === name) return [];
+    return `services.${owner} and services.${name} both have the route ${route}: remove it from one of them`;
+  });
+}
+
+function ofAddedService(
+  [name, { participant, orderBranch, database }]: Entry,
+  { services }: Services,
+): string[] {
+  const key = `services.${name}`;
+  if (participant !== true)
+    return orderBranch === undefined ? [] : [`${key} has an orderBranch: set ${key}.participant to true`];
+  const found: string[] = [];
+  if (services.coordinator.replicas === 0)
+    found.push(
+      `${key} is a participant, which needs the coordinator: choose stage 10, or set ${key}.replicas to 0`,
+    );
+  if (database === undefined)
+    return [...found, `${key} is a participant, which keeps its fence in PostgreSQL: set ${key}.database`];
+  const [other] =
+    Object.entries(services).find(([one, its]) => one !== name && its.database === database) ?? [];
+  if (other !== undefined)
+    found.push(
+      `${key}.database is ${database}, like that of ${other}: a participant needs a database of its own`,
+    );
+  return found;
+}

@@ -12,7 +12,7 @@ const { newProgress } = await import('./progress.mjs');
 const { Failure, tell } = await import('./run-command.mjs');
 const { setUp } = await import('./set-up.mjs');
 
-const ENTRY = 'dist/tools/cli/deploy/main.js';
+const ENTRY = 'dist/tools/cli/deploy.js';
 const STAMP = 'dist/.stamp-deploy';
 
 /** @returns {string} a hash of this command's compiled modules, their sources, and the packages */

@@ -1,5 +1,4 @@
 import { Option, type Command } from 'commander';
-import type { PlacedOrder } from '#client/customer-session.js';
 import { faultForm, type WrittenFault } from '#labs/commit/fault-syntax.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import { faultArgument } from './fault-argument.js';
@@ -39,20 +38,4 @@ export function addOutcomeOptions(command: Command, noun: 'order' | 'transfer'):
       ).argParser(faultArgument),
     )
     .option('--fault-ttl <ms>', 'duration in ms of a fault with #NTH+', duration(1_000, 60_000), 6_000);
-}
-
-/** One line about an order or a transfer. */
-export function describePlaced(placed: PlacedOrder): string {
-  const { outcome, id, code, detail, totalMinor, servedBy, latencyMs, attempts } = placed;
-  const parts = [
-    outcome.padEnd(9),
-    id ?? '',
-    code ?? '',
-    detail ?? '',
-    totalMinor === undefined ? '' : (totalMinor / 100).toFixed(2),
-    servedBy,
-    `${latencyMs.toFixed(0)} ms`,
-    attempts > 1 ? `(${attempts} attempts)` : '',
-  ];
-  return parts.filter((part) => part !== '').join('  ');
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 
+import { describePlaced } from '#client/describe-placed.js';
 import { Failure } from '#client/failure.js';
 import { listSkus } from '#client/products.js';
 import { findShop } from '../find-shop.js';
@@ -7,12 +8,7 @@ import { openCustomer } from '../open-customer.js';
 import { addShopOptions, printJson, wholeNumber } from '../options.js';
 import type { NewOrder, PlacedOrder, CustomerSession } from '#client/customer-session.js';
 import { explainOrder } from '../explain-order.js';
-import {
-  addOutcomeOptions,
-  describePlaced,
-  protocolOption,
-  type OutcomeOptions,
-} from '../outcome-options.js';
+import { addOutcomeOptions, protocolOption, type OutcomeOptions } from '../outcome-options.js';
 
 interface OrderOptions extends OutcomeOptions {
   readonly count: number;

@@ -1,16 +1,12 @@
 import type { Command } from 'commander';
+import { describePlaced } from '#client/describe-placed.js';
 import { accountIdSchema, maxAmountMinor } from '#contract/account/schemas.js';
 import { Failure } from '#client/failure.js';
 import { explainOrder } from '../explain-order.js';
 import { findShop, type FoundShop } from '../find-shop.js';
 import { openCustomer } from '../open-customer.js';
 import { addShopOptions, printJson, wholeNumber } from '../options.js';
-import {
-  addOutcomeOptions,
-  describePlaced,
-  protocolOption,
-  type OutcomeOptions,
-} from '../outcome-options.js';
+import { addOutcomeOptions, protocolOption, type OutcomeOptions } from '../outcome-options.js';
 
 interface TransferOptions extends OutcomeOptions {
   readonly to?: string;

@@ -1,10 +1,10 @@
+import { describePlaced } from '#client/describe-placed.js';
 import { CustomerSession } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { listSkus } from '#client/products.js';
 import { waitFor } from '#client/wait-for.js';
 import { Release } from '#kube/release.js';
-import { describePlaced } from '../outcome-options.js';
 import { releaseName } from './helm-release.js';
 import type { Shell } from './shell.js';
 

@@ -17,7 +17,7 @@ import { loopbackProxies } from './engine.js';
 import { HelmRelease } from './helm-release.js';
 import { TreeImage } from './image.js';
 import { listNextSteps } from './next-steps.js';
-import { helmOptions, readOptions, type DeployOptions } from './options.js';
+import { helmOptions, type DeployOptions } from './options.js';
 import { fillInTags, pendingTags, type Tags } from './program-tags.js';
 import { previewUpgrade, rollOut } from './roll-out.js';
 import { mirroredImages, pullForNodes } from './server-images.js';
@@ -34,9 +34,11 @@ import {
 } from './versions.js';
 import { waitForPods } from './wait-for-pods.js';
 
-/** `npm run deploy`: from the working tree to a confirmed order on kind or minikube. */
-export async function main(args: readonly string[]): Promise<void> {
-  const options = readOptions(args);
+/**
+ * `npm run deploy`: from the working tree to a confirmed order on kind or minikube.
+ * @param args the options as typed, which `--watch` repeats after each save
+ */
+export async function deployShop(options: DeployOptions, args: readonly string[]): Promise<void> {
   const { values: given } = await readOwnValues(options, readSchema(chartFolder)).catch((cause: unknown) => {
     throw cause instanceof UnreadableFile ? new Failure(cause.message, { cause }) : cause;
   });

@@ -19,7 +19,8 @@ export const listConsoleFiles = () => [
     .flatMap((folder) => listFiles(folder, '.js'))
     .filter(
       (path) =>
-        !/\.(test|spec|e2e-spec)\.js$/.test(path) && !/^dist\/tools\/(console\/|cli\/deploy|deploy\/(?!kube))/.test(path),
+        !/\.(test|spec|e2e-spec)\.js$/.test(path) &&
+        !/^dist\/tools\/(console\/|cli\/deploy|deploy\/(?!kube))/.test(path),
     ),
 ];
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findProgram } from '#bootstrap/find-program.mjs';
 import { hashImageFiles } from '#bootstrap/image-files.mjs';
-import { packChanges, writeArchive } from '#cli/deploy/image-archive.js';
+import { packChanges, writeArchive } from '#deploy/image-archive.js';
 import { commandsOf, wordsOf } from '../docs/shell-commands.js';
 import { findHelm, root } from './tools.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { planRollout } from '#cli/deploy/rollout-plan.js';
+import { planRollout } from '#deploy/rollout-plan.js';
 import { objectsOf, render } from './render.js';
 
 const programs = [

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { defaultCluster } from '#cli/deploy/options.js';
+import { defaultCluster } from '#deploy/options.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { helm } from './render.js';
 import { commandsOf, wordsOf } from '../docs/shell-commands.js';

@@ -8,7 +8,7 @@ import { waitUntil } from '../e2e/wait-until.js';
 import { copyRepository } from '../run/copy-repository.js';
 import { newTempFolder } from '../run/temp-folder.js';
 
-const module = 'tools/kube/kubectl-errors';
+const module = 'tools/deploy/kube/kubectl-errors';
 const source = `${module}.test.ts`;
 
 it("finds a test's source, as people and editors name it", () => {

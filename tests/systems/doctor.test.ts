@@ -6,7 +6,7 @@ import path from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ensureChartTools } from '#bootstrap/chart-tools.mjs';
 import { newProgress } from '#bootstrap/progress.mjs';
-import type { Check } from '#cli/doctor/check.js';
+import type { Check } from '#doctor/check.js';
 import { findFreePorts } from '#launcher/system/ports.js';
 import { openStateFolder } from '#launcher/state/state-folder.js';
 import { findHelm, root } from '../chart/tools.js';

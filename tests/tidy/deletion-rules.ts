@@ -17,8 +17,8 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
       // primary's data before it deletes the folder.
       'charts/tristate/files/postgres-server.sh',
       // These files remove only unpacked container images in dist/deploy.
-      'tools/cli/deploy/image-archive.ts',
-      'tools/cli/deploy/server-images.ts',
+      'tools/deploy/image-archive.ts',
+      'tools/deploy/server-images.ts',
       // These files remove only logs, secrets, settings and labs' scratch folders, never a PostgreSQL data folder.
       'tools/console/runs/experiment-files.ts',
       'tools/console/runs/run-folder.ts',

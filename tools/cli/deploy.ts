@@ -2,8 +2,8 @@ import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { findOverlay } from '#launcher/plan/topology.js';
 import { chartFolder } from '#launcher/repository.js';
-import { deployShop } from './deploy/main.js';
-import { defaultCluster, type DeployOptions } from './deploy/options.js';
+import { deployShop } from '#deploy/deploy-shop.js';
+import { defaultCluster, type DeployOptions } from '#deploy/options.js';
 import { wholeNumber } from './options.js';
 import { addValuesOptions } from './values-options.js';
 

@@ -4,9 +4,9 @@ import { chartFolder } from '#launcher/repository.js';
 import { shopValues } from '#launcher/servers/shop-values.js';
 import { readOwnValues, type ValuesOptions } from '#launcher/plan/values/own-values.js';
 import { readSchema } from '#launcher/plan/values/schema.js';
-import type { Check } from '../doctor/check.js';
-import { checkCluster } from '../doctor/cluster-checks.js';
-import { checkMachine } from '../doctor/machine-checks.js';
+import type { Check } from '#doctor/check.js';
+import { checkCluster } from '#doctor/cluster-checks.js';
+import { checkMachine } from '#doctor/machine-checks.js';
 import {
   allOptions,
   jsonOption,

@@ -4,7 +4,7 @@ import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { listSkus } from '#client/products.js';
 import { waitFor } from '#client/wait-for.js';
-import { Release } from '#kube/release.js';
+import { Release } from './kube/release.js';
 import { releaseName } from './helm-release.js';
 import type { Shell } from './shell.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { kubeVersionOption } from '#kube/chart-needs.js';
+import { kubeVersionOption } from './kube/chart-needs.js';
 import { valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
 import { checkTools } from './check-tools.js';
 import type { Cluster } from './clusters.js';

@@ -1,7 +1,7 @@
 import { CommanderError, type Command } from 'commander';
 import { acceptAnySpelling } from '#cli/spelling.js';
 import { Failure } from '#client/failure.js';
-import { ignorePostgresVariables } from '#launcher/servers/postgres/client-variables.js';
+import { ignorePostgresVariables } from '#launcher/postgres/client-variables.js';
 
 /** Runs a command line of the tests. The exit code is 1 for a failure, 2 for wrong usage. */
 export async function runProgram(program: Command, args: readonly string[]): Promise<void> {

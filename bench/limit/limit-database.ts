@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import pg from 'pg';
-import { createDatabases, databaseEnvironment } from '#launcher/servers/postgres/roles.js';
+import { createDatabases, databaseEnvironment } from '#launcher/postgres/roles.js';
 import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { migrate } from '#database/postgres/migrations.js';

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Progress } from '#bootstrap/progress.mjs';
 import { Failure } from '#client/failure.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { invariant } from '#protocols/assert.js';
 import { measureCpu } from '../idle/idle-bench.js';
 import { withStartedShop, type StartedShop } from '../idle/started-shop.js';

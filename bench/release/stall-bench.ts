@@ -5,7 +5,7 @@ import { LauncherClient } from '#client/launcher-client.js';
 import { besideLoad } from '#hosts/load/beside-load.js';
 import { planShopLoad } from '#hosts/load/shop-load.js';
 import { withoutQuotas } from '#hosts/load/without-quotas.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { MeasuredRequest } from '#load/request-log.js';
 import { runLoad } from '#load/run-load.js';

@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { asSuperuser, passwordOf, superuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser, passwordOf, superuser } from '#launcher/postgres/roles.js';
 import type { BenchShop } from './bench-shop.js';
 
 /** Connections to the databases that have a schema: none if the stage lacks it, and several for shards. */

@@ -5,7 +5,7 @@ import pg from 'pg';
 import { shellWord } from '#bootstrap/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { findFreePorts } from '#launcher/system/ports.js';
-import { passwordOf, superuser } from '#launcher/servers/postgres/roles.js';
+import { passwordOf, superuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import type { CliResult } from '../e2e/shop.js';

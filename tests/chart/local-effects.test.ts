@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { frontDoorOf } from '#launcher/servers/local-front-door.js';
 import { planShop, portsNeeded } from '#launcher/plan/plan.js';
-import { settingsOf } from '#launcher/servers/postgres/start-database.js';
+import { settingsOf } from '#launcher/postgres/start-database.js';
 import { planService } from '#launcher/servers/services.js';
 import { openStateFolder } from '#launcher/state/state-folder.js';
 import { storeUrls } from '#launcher/servers/store.js';

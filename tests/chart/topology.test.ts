@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { serverName } from '#contract/database/cluster-names.js';
 import type { Declarations } from '#contract/declarations.js';
 import { planShop, portsNeeded, type ShopPlan } from '#launcher/plan/plan.js';
-import { planServer } from '#launcher/servers/postgres/server.js';
+import { planServer } from '#launcher/postgres/server.js';
 import { planService } from '#launcher/servers/services.js';
 import { openStateFolder } from '#launcher/state/state-folder.js';
 import { storeUrls } from '#launcher/servers/store.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findLiveRun } from '#launcher/state/run-record.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import type { TestCustomer } from '../customer/test-customer.js';

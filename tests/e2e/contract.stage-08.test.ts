@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { Client } from 'pg';
-import { passwordOf } from '#launcher/servers/postgres/roles.js';
+import { passwordOf } from '#launcher/postgres/roles.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import { describeConsole } from '../console/describe-console.js';
 import { runsAll } from '../run/runs-all.js';

@@ -2,7 +2,7 @@ import { execFile, type ChildProcess } from 'node:child_process';
 import { afterAll, beforeAll, jest } from '@jest/globals';
 import type { Client } from 'pg';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import { steadyOrders } from '../customer/plan.js';

@@ -4,8 +4,8 @@ import path from 'node:path';
 import type { Client } from 'pg';
 import { prepareDataFolders, type DataFolders } from '#launcher/state/data-folder.js';
 import { findFreePorts } from '#launcher/system/ports.js';
-import { createCluster } from '#launcher/servers/postgres/create-cluster.js';
-import { readOrMakeRecord } from '#launcher/servers/postgres/first-record.js';
+import { createCluster } from '#launcher/postgres/create-cluster.js';
+import { readOrMakeRecord } from '#launcher/postgres/first-record.js';
 import {
   asSuperuser,
   createClusterRoles,
@@ -13,9 +13,9 @@ import {
   databaseEnvironment,
   writeReplicatorPassword,
   type DatabaseAccess,
-} from '#launcher/servers/postgres/roles.js';
-import { serverFolder } from '#launcher/servers/postgres/server-folder.js';
-import { Servers, type PrimaryWork } from '#launcher/servers/postgres/servers.js';
+} from '#launcher/postgres/roles.js';
+import { serverFolder } from '#launcher/postgres/server-folder.js';
+import { Servers, type PrimaryWork } from '#launcher/postgres/servers.js';
 import { openStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import { findSystemUser } from '#launcher/system/system-user.js';
 import type { DatabaseConfig, DatabaseMember } from '#database/config.js';

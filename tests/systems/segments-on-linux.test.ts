@@ -1,7 +1,7 @@
 import { execFileSync, execSync } from 'node:child_process';
 import { expect } from '@jest/globals';
-import { findShortage } from '#launcher/servers/postgres/segment-budget.js';
-import { listSegments } from '#launcher/servers/postgres/shared-memory.js';
+import { findShortage } from '#launcher/postgres/segment-budget.js';
+import { listSegments } from '#launcher/postgres/shared-memory.js';
 import { itIf } from '../run/it-if.js';
 
 // macOS has no `ipcmk`.

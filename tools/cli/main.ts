@@ -31,7 +31,7 @@ import { readVersion } from '#bootstrap/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { describeSystemError } from '#client/system-error.js';
 import { UnreadableFile } from '#input/text-file.js';
-import { ignorePostgresVariables } from '#launcher/servers/postgres/client-variables.js';
+import { ignorePostgresVariables } from '#launcher/postgres/client-variables.js';
 import { openRelease } from './open-release.js';
 import { kubeOption } from './options.js';
 import { acceptAnySpelling, respellArguments } from './spelling.js';

@@ -8,7 +8,7 @@ import type { CommandEnd } from '#contract/console/experiment.js';
 import type { UserCommand } from '#experiments/trial/set-up.js';
 import type { Cleanup } from '#hosts/cleanup.js';
 import { Release } from '#kube/release.js';
-import { userEnvironment } from '#launcher/servers/postgres/client-variables.js';
+import { userEnvironment } from '#launcher/postgres/client-variables.js';
 import { maskSecrets } from './mask-secrets.js';
 import { openHost } from './open-host.js';
 import type { ShopOptions } from './options.js';

@@ -7,7 +7,7 @@ import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#laun
 import { inspectShop, listMissing } from '#launcher/shop/inspect-shop.js';
 import { portsNeeded } from '#launcher/plan/plan.js';
 import { findFreePorts, probePort } from '#launcher/system/ports.js';
-import { countServers, findShortage, readSegmentBudget } from '#launcher/servers/postgres/segment-budget.js';
+import { countServers, findShortage, readSegmentBudget } from '#launcher/postgres/segment-budget.js';
 import { findLiveRun } from '#launcher/state/run-record.js';
 import {
   dataFolderOf,

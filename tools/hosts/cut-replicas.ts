@@ -1,4 +1,4 @@
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findLiveRun } from '#launcher/state/run-record.js';
 import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { ProxyState } from '#launcher/servers/tcp-proxy/tcp-proxy.js';

@@ -3,7 +3,7 @@
 # in the role that the database failover has recorded. All arguments go to PostgreSQL.
 # `postgres-server.sh hand-over SECONDS` prepares the stop of this server.
 #
-# The rules are those of tools/launcher/servers/postgres/decide-start.ts. A server that is not the primary is a
+# The rules are those of tools/launcher/postgres/decide-start.ts. A server that is not the primary is a
 # replica, and is cloned if necessary. A crashed primary waits for a promotion. A former primary is cloned
 # again.
 #

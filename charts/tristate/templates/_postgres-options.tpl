@@ -1,4 +1,4 @@
-{{/* Settings of PostgreSQL, equal to those of tools/launcher/servers/postgres/server.ts; a test compares the two. */}}
+{{/* Settings of PostgreSQL, equal to those of tools/launcher/postgres/server.ts; a test compares the two. */}}
 {{- define "tristate.postgresOptions" -}}
 {{- list
   "port=5432"

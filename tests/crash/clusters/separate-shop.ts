@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import pg from 'pg';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { passwordOf, superuser } from '#launcher/servers/postgres/roles.js';
+import { passwordOf, superuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import { allDeals } from '../../customer/plan.js';

@@ -4,7 +4,7 @@ import type { Cluster } from '#client/database-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { LauncherClient } from '#client/launcher-client.js';
 import { inspectShop } from '#launcher/shop/inspect-shop.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findLiveRun, type RunRecord } from '#launcher/state/run-record.js';
 import type { Mapping } from '#launcher/plan/values/mapping.js';
 import type { BenchShop } from '../../../bench/shop/bench-shop.js';

@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { isWritable, passwordOf, superuser } from '#launcher/servers/postgres/roles.js';
+import { isWritable, passwordOf, superuser } from '#launcher/postgres/roles.js';
 import type { RunningProcess } from '#launcher/state/run-record.js';
 import type { StateFolder } from '#launcher/state/state-folder.js';
 

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import { correctBooks } from '../../customer/audit.js';
 import { allDeals, richAccounts } from '../../customer/plan.js';

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { CustomerSession } from '#client/customer-session.js';
 import { listStoreMembers } from '#client/store-members.js';
 import { plannedRoles, type Role } from '#hosts/disturbance.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { openStateFolder } from '#launcher/state/state-folder.js';
 import { useShop } from '../shop.js';
 import { waitUntil } from '../wait-until.js';

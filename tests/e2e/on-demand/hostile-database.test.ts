@@ -10,7 +10,7 @@ import { afterEach, expect, it, jest } from '@jest/globals';
 import { withClient } from '#database/postgres/connect.js';
 import { connectionOptions } from '#database/postgres/connection-options.js';
 import { readClusterRecord } from '#database/postgres/cluster-record.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import { assignments, hostileDefaults, HostilePostgres } from '../../integration/hostile-postgres.js';

@@ -1,7 +1,7 @@
 import { renameSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { killTree } from '#launcher/system/freeze-tree.js';
-import { listSegments } from '#launcher/servers/postgres/shared-memory.js';
+import { listSegments } from '#launcher/postgres/shared-memory.js';
 import { requireRun } from '#launcher/state/require-run.js';
 import { expectGone, expectOpen } from '../launched-shops.js';
 import { isRunning, TestShop, tristate } from '../shop.js';

@@ -6,7 +6,7 @@ import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { LauncherClient } from '#client/launcher-client.js';
 import { violatingGids } from '#client/repair-all.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { answersOk } from '#launcher/system/readiness.js';
 import { readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';

@@ -2,7 +2,7 @@ import type { Client } from 'pg';
 import type { CustomerSession } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
-import { asSuperuser } from '#launcher/servers/postgres/roles.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { findLiveRun, type RunningProcess } from '#launcher/state/run-record.js';
 import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { DataContext } from '../file/experiment.js';

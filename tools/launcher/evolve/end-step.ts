@@ -19,7 +19,7 @@ import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-reco
 import { recovery } from '#protocols/evolve/step.js';
 import { deleteGuarded } from '../state/deletion/guard.js';
 import { inspectDatabases } from '../state/deletion/inspect-databases.js';
-import { inspectFolder } from '../servers/postgres/server-folder.js';
+import { inspectFolder } from '../postgres/server-folder.js';
 import type { ShopParts } from '../servers/shop-parts.js';
 import { readEvolveRecord, updateRecordedRun, type RecordedStep } from './evolve-record.js';
 import { serverOf, ShopDatabases } from './shop-databases.js';

@@ -13,7 +13,7 @@ import {
   setMark,
 } from '#database/evolve/logical-replication.js';
 import type { PlannedMember, PlannedStage } from '../plan/plan.js';
-import { connectAsSuperuser } from '../servers/postgres/roles.js';
+import { connectAsSuperuser } from '../postgres/roles.js';
 import type { ShopParts } from '../servers/shop-parts.js';
 import { alterSystem } from './end-step.js';
 import { updateRecordedStep } from './evolve-record.js';

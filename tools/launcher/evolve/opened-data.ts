@@ -1,7 +1,7 @@
 /** Builds the messages that tell the user which stage has which data, and the commands that start those stages. */
 import { writeBlockedAs } from '#database/evolve/write-block.js';
 import { placementOf } from '../plan/plan.js';
-import { existingRoles } from '../servers/postgres/roles.js';
+import { existingRoles } from '../postgres/roles.js';
 import { chartFolder } from '../repository.js';
 import type { ShopParts, ShopSite } from '../servers/shop-parts.js';
 import { stateArgument, type StateFolder } from '../state/state-folder.js';

@@ -9,7 +9,7 @@ import { findOpenTransactions, type OpenTransaction } from '#database/evolve/ope
 import { findChangedColumns, restoreColumnsSql } from '#database/evolve/schema-objects.js';
 import { clustersOf, publicPorts } from '../plan/plan.js';
 import { findFreePorts, probePort } from '../system/ports.js';
-import { refuseTooManyServers } from '../servers/postgres/segment-budget.js';
+import { refuseTooManyServers } from '../postgres/segment-budget.js';
 import { chartFolder } from '../repository.js';
 import { findShopUser } from '../state/shop-lock.js';
 import type { ShopParts } from '../servers/shop-parts.js';

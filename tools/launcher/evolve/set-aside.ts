@@ -11,7 +11,7 @@ import { serverName } from '#contract/database/cluster-names.js';
 import { contextNames } from '#database/config.js';
 import { removeWriteBlocks } from '#database/evolve/write-block.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
-import { moveAside } from '../servers/postgres/server-folder.js';
+import { moveAside } from '../postgres/server-folder.js';
 import { stateArgument, type StateFolder } from '../state/state-folder.js';
 import { refusePreparedTransactions } from './blocking-clients.js';
 import { dataOf } from './opened-data.js';

@@ -27,7 +27,7 @@ import {
   passwordOf,
   passwordPath,
   superuser,
-} from '../servers/postgres/roles.js';
+} from '../postgres/roles.js';
 import type { ShopParts } from '../servers/shop-parts.js';
 import { readUsers } from '../state/users.js';
 import { readEvolveRecord, updateEvolveRecord } from './evolve-record.js';

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 
 import { refuseOtherLayout } from '../servers/existing-data.js';
 import { planShop, portsNeeded } from './plan.js';
-import { serviceDatabaseEnvironment } from '../servers/postgres/database-environment.js';
+import { serviceDatabaseEnvironment } from '../postgres/database-environment.js';
 import { chartFolder } from '../repository.js';
 import { openStateFolder } from '../state/state-folder.js';
 import { chooseValues } from './topology.js';

@@ -5,7 +5,7 @@ import { Failure } from '#client/failure.js';
 import { clusterOfDatabase, clusterOfMember, sharedCluster } from '#contract/database/cluster-names.js';
 import type { ExternalServers } from './external-servers.js';
 import { clustersOf } from '../plan/plan.js';
-import { existingRoles } from './postgres/roles.js';
+import { existingRoles } from '../postgres/roles.js';
 import { dataFolderOf, type StateFolder } from '../state/state-folder.js';
 import { addedServices } from '../plan/values/declared-services.js';
 import { layoutOf } from '../plan/values/layout.js';

@@ -10,7 +10,7 @@ import { otelEnvironment } from './otel-environment.js';
 import { ownSettings } from '../plan/own-settings.js';
 import { splitCanaries } from '#protocols/balancing/target.js';
 import type { PlannedCluster, PlannedService } from '../plan/plan.js';
-import { memberAddresses, serviceDatabaseEnvironment } from './postgres/database-environment.js';
+import { memberAddresses, serviceDatabaseEnvironment } from '../postgres/database-environment.js';
 import { answersOk } from '../system/readiness.js';
 import type { StateFolder } from '../state/state-folder.js';
 import type { ProcessPlan } from '../supervisor/process-supervisor.js';

@@ -5,7 +5,7 @@ import { clusterOfMember, serverName } from '#contract/database/cluster-names.js
 import type { MachineLoads } from '#contract/machines.js';
 import { hasShiftableClock, measureOffsetMs } from '../faults/clocks/measure-offset.js';
 import { treeMemoryBytes } from '../system/memory.js';
-import { serverRole } from '../servers/postgres/server-role.js';
+import { serverRole } from '../postgres/server-role.js';
 import { findProcess, isAlive, listProcesses, type ProcessEntry } from '../system/process-table.js';
 import { answersOk, postgresAnswers, redisAnswers } from '../system/readiness.js';
 import type { RecordedTarget, RunRecord, RunningProcess } from '../state/run-record.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { removeCgroup } from '../faults/cpu-quota/cgroup-quota.js';
-import { removeSegment, segmentOf } from '../servers/postgres/shared-memory.js';
+import { removeSegment, segmentOf } from '../postgres/shared-memory.js';
 import { dataFolderOf, type StateFolder } from '../state/state-folder.js';
 import {
   endProcess,

@@ -1,5 +1,5 @@
 import { pulseSchema } from '#contract/console/pulse.js';
-import { asSuperuser } from '../../servers/postgres/roles.js';
+import { asSuperuser } from '../../postgres/roles.js';
 import type { RunningProcess } from '../../state/run-record.js';
 import type { StateFolder } from '../../state/state-folder.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-import type { DataFolders } from '../../state/data-folder.js';
+import type { DataFolders } from '../state/data-folder.js';
 
 /** Number of the last executed clone request. PostgreSQL ignores the file. */
 export const cloneOrderFile = 'clone-order';

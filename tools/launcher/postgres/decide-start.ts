@@ -1,6 +1,6 @@
 import type { ClusterRecord } from '#database/postgres/cluster-record.js';
 
-import type { StartReason } from '../../supervisor/process-supervisor.js';
+import type { StartReason } from '../supervisor/process-supervisor.js';
 import type { FolderState } from './server-folder.js';
 
 /** Maximum wait for a promotion before a crashed primary restarts as the primary. */

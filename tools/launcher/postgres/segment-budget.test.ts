@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { chartFolder } from '../../repository.js';
-import { chooseValues } from '../../plan/topology.js';
+import { chartFolder } from '../repository.js';
+import { chooseValues } from '../plan/topology.js';
 import { countServers, findShortage } from './segment-budget.js';
 
 const stage = (number, layout = 'shared') =>

@@ -4,10 +4,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { DatabaseMember } from '#database/config.js';
 import { readClusterRecord, type ClusterRecord } from '#database/postgres/cluster-record.js';
 
-import type { DataFolders } from '../../state/data-folder.js';
-import type { PlannedMember } from '../../plan/plan.js';
-import type { StateFolder } from '../../state/state-folder.js';
-import type { ProcessPlan, StartReason } from '../../supervisor/process-supervisor.js';
+import type { DataFolders } from '../state/data-folder.js';
+import type { PlannedMember } from '../plan/plan.js';
+import type { StateFolder } from '../state/state-folder.js';
+import type { ProcessPlan, StartReason } from '../supervisor/process-supervisor.js';
 import { cloneReplica, writeReplicaSettings } from './clone-replica.js';
 import { decideStart, mustBeReplaced } from './decide-start.js';
 import { asSuperuser, isWritable } from './roles.js';

@@ -1,4 +1,4 @@
-import type { StateFolder } from '../../state/state-folder.js';
+import type { StateFolder } from '../state/state-folder.js';
 import { asSuperuser } from './roles.js';
 
 interface Look {

@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
-import { clustersOf } from '../../plan/values/databases.js';
-import type { Values } from '../../plan/values/values.js';
+import { clustersOf } from '../plan/values/databases.js';
+import type { Values } from '../plan/values/values.js';
 import { listSegments, segmentOf, type ListedSegment } from './shared-memory.js';
 
 /**

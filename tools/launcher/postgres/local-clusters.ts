@@ -1,6 +1,6 @@
 import { clusterOfMember, serverName } from '#contract/database/cluster-names.js';
 
-import type { PlannedCluster } from '../../plan/plan-clusters.js';
+import type { PlannedCluster } from '../plan/plan-clusters.js';
 import type { Servers } from './servers.js';
 import { startPrimaries, type DatabaseContext, type StartedCluster } from './start-database.js';
 

@@ -10,8 +10,8 @@ import {
   failoverRole,
 } from '#database/postgres/replication-names.js';
 
-import type { DataFolders } from '../../state/data-folder.js';
-import { readOrMakeSecret, type StateFolder } from '../../state/state-folder.js';
+import type { DataFolders } from '../state/data-folder.js';
+import { readOrMakeSecret, type StateFolder } from '../state/state-folder.js';
 
 export const superuser = 'postgres';
 

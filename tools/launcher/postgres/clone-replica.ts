@@ -8,9 +8,9 @@ import type { Address } from '#database/config.js';
 import { primaryConninfo, slotOf } from '#database/postgres/replication-names.js';
 
 import { errorCode } from '#client/error-code.js';
-import type { DataFolders } from '../../state/data-folder.js';
-import { deleteGuarded } from '../../state/deletion/guard.js';
-import type { SystemUser } from '../../system/system-user.js';
+import type { DataFolders } from '../state/data-folder.js';
+import { deleteGuarded } from '../state/deletion/guard.js';
+import type { SystemUser } from '../system/system-user.js';
 import { serverEnvironment } from './server.js';
 import { cloneOrderFile, moveAside, standbyFile } from './server-folder.js';
 

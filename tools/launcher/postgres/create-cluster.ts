@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { Failure } from '#client/failure.js';
-import { removeOrphanedData, type DataFolders } from '../../state/data-folder.js';
-import { deleteGuarded } from '../../state/deletion/guard.js';
-import type { StateFolder } from '../../state/state-folder.js';
+import { removeOrphanedData, type DataFolders } from '../state/data-folder.js';
+import { deleteGuarded } from '../state/deletion/guard.js';
+import type { StateFolder } from '../state/state-folder.js';
 import { passwordOf, superuser } from './roles.js';
 import { serverEnvironment } from './server.js';
 import { serverFolder } from './server-folder.js';

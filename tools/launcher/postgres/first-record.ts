@@ -5,7 +5,7 @@ import {
 } from '#database/postgres/cluster-record.js';
 
 import { Failure } from '#client/failure.js';
-import type { DataFolders } from '../../state/data-folder.js';
+import type { DataFolders } from '../state/data-folder.js';
 import { inspectFolder, serverFolder } from './server-folder.js';
 
 /** Record of the cluster. If there is none, the only server that was not a replica becomes the primary. */

@@ -2,10 +2,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { waitFor } from '#client/wait-for.js';
-import type { DataFolders } from '../../state/data-folder.js';
-import { isGone, listProcesses, workingFolder } from '../../system/process-table.js';
-import { postgresAnswers } from '../../system/readiness.js';
-import type { ProcessPlan } from '../../supervisor/process-supervisor.js';
+import type { DataFolders } from '../state/data-folder.js';
+import { isGone, listProcesses, workingFolder } from '../system/process-table.js';
+import { postgresAnswers } from '../system/readiness.js';
+import type { ProcessPlan } from '../supervisor/process-supervisor.js';
 import { passwordFileName } from './roles.js';
 import { serverFolder } from './server-folder.js';
 import { removeSegment, segmentOf, type Segment } from './shared-memory.js';

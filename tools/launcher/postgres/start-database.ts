@@ -3,13 +3,13 @@ import { memberName, serverName, sharedCluster } from '#contract/database/cluste
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 
 import { Failure } from '#client/failure.js';
-import type { DataFolders } from '../../state/data-folder.js';
-import { poolConnections, type PlannedCluster, type ShopPlan } from '../../plan/plan.js';
-import { postgresAnswers } from '../../system/readiness.js';
-import { retrySetUp } from '../../supervisor/retry-set-up.js';
-import type { StateFolder } from '../../state/state-folder.js';
-import type { ProcessSupervisor } from '../../supervisor/process-supervisor.js';
-import type { Values } from '../../plan/topology.js';
+import type { DataFolders } from '../state/data-folder.js';
+import { poolConnections, type PlannedCluster, type ShopPlan } from '../plan/plan.js';
+import { postgresAnswers } from '../system/readiness.js';
+import { retrySetUp } from '../supervisor/retry-set-up.js';
+import type { StateFolder } from '../state/state-folder.js';
+import type { ProcessSupervisor } from '../supervisor/process-supervisor.js';
+import type { Values } from '../plan/topology.js';
 import { createCluster } from './create-cluster.js';
 import { readOrMakeRecord } from './first-record.js';
 import { createClusterRoles, createDatabases, writeReplicatorPassword } from './roles.js';

@@ -1,15 +1,10 @@
 import { sharedCluster } from '#contract/database/cluster-names.js';
 import { clusterDatabase } from '#database/postgres/replication-names.js';
 
-import { databasesOf, type ContextDatabaseNames, type PlannedService } from '../../plan/plan.js';
-import {
-  clientPort,
-  findCluster,
-  type PlannedCluster,
-  type PlannedMember,
-} from '../../plan/plan-clusters.js';
-import type { StateFolder } from '../../state/state-folder.js';
-import type { Values } from '../../plan/topology.js';
+import { databasesOf, type ContextDatabaseNames, type PlannedService } from '../plan/plan.js';
+import { clientPort, findCluster, type PlannedCluster, type PlannedMember } from '../plan/plan-clusters.js';
+import type { StateFolder } from '../state/state-folder.js';
+import type { Values } from '../plan/topology.js';
 import { passwordOf, passwordPath } from './roles.js';
 
 interface DatabaseServers {

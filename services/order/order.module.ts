@@ -98,4 +98,4 @@ export const orderService: ServiceDefinition = {
   modules: () => [OrderModule],
 };
 
-export { settleOrder } from './adapters/settle-order.js';
+export { settleOrder } from './adapters/stages-8-and-9/settle-order.js';

@@ -13,7 +13,7 @@ import { debitAccount } from '#services/account/adapters/debit-account.js';
 import { PostgresProducts, search } from '#services/inventory/adapters/products.js';
 import * as stock from '#services/inventory/adapters/stock-statements.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
-import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
+import { CoordinatedExecution } from '#services/order/adapters/stage-10/coordinated-execution.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import type { OrderPage } from '#services/order/domain/orders.js';
 import { PlaceOrder } from '#services/order/domain/place-order.js';

@@ -20,7 +20,7 @@ import { ActiveCoordinator } from '#services/coordinator/domain/active-coordinat
 import { openTerm } from '#services/coordinator/open-term.js';
 import { reserveStock } from '#services/inventory/adapters/reserve-stock.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
-import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
+import { CoordinatedExecution } from '#services/order/adapters/stage-10/coordinated-execution.js';
 import { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';

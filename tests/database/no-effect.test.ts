@@ -16,8 +16,8 @@ import { PostgresTransfers } from '#services/account/transfers/adapters/transfer
 import { SendTransfer } from '#services/account/transfers/domain/send-transfer.js';
 import { PostgresProducts } from '#services/inventory/adapters/products.js';
 import { addProduct } from '#services/inventory/domain/add-product.js';
-import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
-import { LocalExecution } from '#services/order/adapters/local-execution.js';
+import { CoordinatedExecution } from '#services/order/adapters/stage-10/coordinated-execution.js';
+import { LocalExecution } from '#services/order/adapters/stages-1-to-7/local-execution.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { BestEffortExecution } from '#services/order/domain/best-effort-execution.js';
 import { PlaceOrder } from '#services/order/domain/place-order.js';

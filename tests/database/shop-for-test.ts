@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Database } from '#database/postgres/database.js';
-import { LocalExecution } from '#services/order/adapters/local-execution.js';
+import { LocalExecution } from '#services/order/adapters/stages-1-to-7/local-execution.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import { PlaceOrder, type PlaceOrderResult } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';

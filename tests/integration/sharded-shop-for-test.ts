@@ -9,7 +9,7 @@ import { BestEffortExecution } from '#services/order/domain/best-effort-executio
 import type { Orders } from '#services/order/domain/orders.js';
 import { PlaceOrder, type PlaceOrderResult } from '#services/order/domain/place-order.js';
 import { PriceList } from '#services/order/domain/price-list.js';
-import { LocalBranchCalls } from '#services/order/adapters/local-branch-calls.js';
+import { LocalBranchCalls } from '#services/order/adapters/stages-8-and-9/local-branch-calls.js';
 import { openOrders } from '#services/order/adapters/sharded-orders.js';
 import { newOrderTraceForTest, newParticipantForTest } from './participant-for-test.js';
 import { newMetricsForTest, silent, type OwnPostgresForTest } from './postgres-for-test.js';

@@ -61,7 +61,7 @@ export const knownBugs: readonly KnownBug[] = [
   },
   {
     bug: 'REST: a missing answer counts as a rejection',
-    file: 'services/order/adapters/remote-branch-calls.ts',
+    file: 'services/order/adapters/stage-9/remote-branch-calls.ts',
     search: "outcome === 'failure' ? 'not-begun' : 'unknown'",
     replacement: "'not-begun'",
     suite: 'tests/e2e/on-demand/contract.stage-09.test',

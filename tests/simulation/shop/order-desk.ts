@@ -1,5 +1,5 @@
 import { Problem } from '#contract/errors/problem.js';
-import { CoordinatedExecution } from '#services/order/adapters/coordinated-execution.js';
+import { CoordinatedExecution } from '#services/order/adapters/stage-10/coordinated-execution.js';
 import { ResumeLoop } from '#transactions/client/resume-loop.js';
 import { PostgresOrders } from '#services/order/adapters/orders.js';
 import {

@@ -2,11 +2,11 @@ import type { Branch } from '#transactions/branches/branch.js';
 import { only, type ApplyResult, type BranchKey } from '#transactions/participant/branch-handler.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Database, Session } from '#database/postgres/database.js';
-import { branchesOf } from '../domain/branches.js';
-import type { OrderTrace } from '../domain/order-trace.js';
-import type { ExecutionResult, OrderExecution, PricedOrder } from '../domain/order-execution.js';
-import type { Order } from '../domain/orders.js';
-import { insertOrder, PostgresOrders } from './orders.js';
+import { branchesOf } from '../../domain/branches.js';
+import type { OrderTrace } from '../../domain/order-trace.js';
+import type { ExecutionResult, OrderExecution, PricedOrder } from '../../domain/order-execution.js';
+import type { Order } from '../../domain/orders.js';
+import { insertOrder, PostgresOrders } from '../orders.js';
 
 /**
  * Execution in stages with one database: the order and all its branches in one ACID transaction. The branches

@@ -5,7 +5,7 @@ import type { Branch } from '#transactions/branches/branch.js';
 import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import { replyText, type BranchPhase, type BranchReply } from '#transactions/participant/branch-resource.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import type { BranchCalls, BranchOutcome } from '../domain/branch-calls.js';
+import type { BranchCalls, BranchOutcome } from '../../domain/branch-calls.js';
 
 /** A request to one branch in another service. */
 export interface BranchMessage {

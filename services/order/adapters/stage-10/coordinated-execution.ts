@@ -11,8 +11,8 @@ import {
   type ExecutionResult,
   type OrderExecution,
   type PricedOrder,
-} from '../domain/order-execution.js';
-import type { Order } from '../domain/orders.js';
+} from '../../domain/order-execution.js';
+import type { Order } from '../../domain/orders.js';
 import { OrderIntents, type NotStored } from './order-intents.js';
 
 const overloaded: ExecutionResult = { outcome: 'overloaded', retryAfterMs: overloadRetryMs };

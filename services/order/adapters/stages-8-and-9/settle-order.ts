@@ -2,11 +2,11 @@ import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import type { BranchHandler } from '#transactions/participant/branch-handler.js';
-import { BestEffortExecution } from '../domain/best-effort-execution.js';
-import { OrderTrace } from '../domain/order-trace.js';
-import { confirmOrder } from './confirm-order.js';
+import { BestEffortExecution } from '../../domain/best-effort-execution.js';
+import { OrderTrace } from '../../domain/order-trace.js';
+import { confirmOrder } from '../confirm-order.js';
 import { LocalBranchCalls } from './local-branch-calls.js';
-import { openOrders } from './sharded-orders.js';
+import { openOrders } from '../sharded-orders.js';
 
 const deadlineMs = 30_000;
 

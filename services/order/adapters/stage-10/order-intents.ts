@@ -7,11 +7,11 @@ import type { BranchDatabase } from '#transactions/participant/branch-database.j
 import type { BranchKey, Change } from '#transactions/participant/branch-handler.js';
 import { BatchQueue, inHalves, type BatchQueueOptions } from '#transactions/runtime/batch-queue.js';
 import type { Clock } from '#transactions/runtime/clock.js';
-import { branchesOf } from '../domain/branches.js';
-import type { PricedOrder } from '../domain/order-execution.js';
-import { isCoordinated, type Order } from '../domain/orders.js';
-import { confirmOrder, lostOrderCode } from './confirm-order.js';
-import { acknowledgeOrders, endsInParallel, insertOrders } from './orders.js';
+import { branchesOf } from '../../domain/branches.js';
+import type { PricedOrder } from '../../domain/order-execution.js';
+import { isCoordinated, type Order } from '../../domain/orders.js';
+import { confirmOrder, lostOrderCode } from '../confirm-order.js';
+import { acknowledgeOrders, endsInParallel, insertOrders } from '../orders.js';
 
 /** `late`: the deadline has passed, and the order was not stored. */
 export type NotStored = 'duplicate' | 'late';

@@ -6,9 +6,9 @@ import type { BranchKey } from '#transactions/participant/branch-handler.js';
 import { applyBranch, cancelBranch, type LocalBranch } from '#transactions/participant/local-branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import type { Database } from '#database/postgres/database.js';
-import type { BranchCalls, BranchOutcome } from '../domain/branch-calls.js';
-import type { OrderTrace } from '../domain/order-trace.js';
-import { shardOfOrder } from '../domain/order-shards.js';
+import type { BranchCalls, BranchOutcome } from '../../domain/branch-calls.js';
+import type { OrderTrace } from '../../domain/order-trace.js';
+import { shardOfOrder } from '../../domain/order-shards.js';
 
 /** Delay after a failed attempt. */
 const againMs = 50;

@@ -14,7 +14,7 @@ WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund ${TRISTATE_NPM_MIRROR:+--registry="$TRISTATE_NPM_MIRROR"}
 COPY . .
-RUN node bootstrap/build.mjs && node bootstrap/image.mjs
+RUN node bootstrap/build.mjs && node bootstrap/build/image.mjs
 
 # Packages for the programs that are not bundled, without their source maps and type declarations.
 FROM ${TRISTATE_MIRROR}node:24-bookworm-slim AS packages
@@ -51,7 +51,7 @@ COPY --from=packages /app/node_modules node_modules
 COPY --from=build /app/dist/image ./
 # The bytecode of the services, which they would otherwise compile at each start.
 ENV TRISTATE_CODE_CACHE=/app/code-cache
-RUN node bootstrap/fill-code-cache.mjs
+RUN node bootstrap/build/fill-code-cache.mjs
 USER 1000:1000
 # Node itself is the first process, so that SIGTERM reaches it.
 ENTRYPOINT ["node"]

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import vm from 'node:vm';
 
-import { SOURCE_FOLDERS } from './bootstrap/folders.mjs';
+import { SOURCE_FOLDERS } from './bootstrap/shared/folders.mjs';
 import { projects } from './tests/jest/projects.mjs';
 
 // `npx jest` and editors start Jest without a build and without --experimental-vm-modules. `npm test` provides both.

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { newProgress, type Progress } from '#bootstrap/progress.mjs';
+import { newProgress, type Progress } from '#bootstrap/shared/progress.mjs';
 import { printJson } from '#cli/options.js';
 import { renderTable } from '#cli/text-table.js';
 import { saveResult } from './report/results-folder.js';

@@ -1,5 +1,5 @@
 import { Argument, Option, type Command } from 'commander';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { duration, wholeNumber } from '#cli/options.js';
 import { comparisonNames, type ComparisonName } from '#contract/console/comparison.js';
 import { benchAction } from './bench-action.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
-import { listPostgres } from '#bootstrap/find-postgres.mjs';
-import { findProgram } from '#bootstrap/find-program.mjs';
+import { listPostgres } from '#bootstrap/install/find-postgres.mjs';
+import { findProgram } from '#bootstrap/install/find-program.mjs';
 import { Failure } from '#client/failure.js';
 
 /** pgbench of the installation that the shop uses; otherwise exits with the command that installs it. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { waitFor } from '#client/wait-for.js';
 import { outcomeOf, type Outcome } from '#contract/console/attempt-outcome.js';
 import type { BalancingUpdate } from '#contract/console/balancing.js';

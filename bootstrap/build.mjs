@@ -1,9 +1,9 @@
-import { requireNode } from './node-version.mjs';
+import { requireNode } from './shared/node-version.mjs';
 
 requireNode();
-const { newProgress } = await import('./progress.mjs');
-const { tell } = await import('./run-command.mjs');
-const { deferBuildGarbageCollection, setUp } = await import('./set-up.mjs');
+const { newProgress } = await import('./shared/progress.mjs');
+const { tell } = await import('./shared/run-command.mjs');
+const { deferBuildGarbageCollection, setUp } = await import('./build/set-up.mjs');
 
 deferBuildGarbageCollection();
 const isPaced = process.argv.includes('--paced');

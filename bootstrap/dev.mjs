@@ -3,14 +3,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 
-import { requireNode } from './node-version.mjs';
+import { requireNode } from './shared/node-version.mjs';
 
 requireNode();
-const { hashFiles, listFiles, root } = await import('./folders.mjs');
-const { explainIfAsked, prepareInspector, useFreeInspectorPorts } = await import('./inspect.mjs');
-const { newProgress } = await import('./progress.mjs');
-const { runCommand, tell } = await import('./run-command.mjs');
-const { compileOnly, findBuildWork, setUpWithServers } = await import('./set-up.mjs');
+const { hashFiles, listFiles, root } = await import('./shared/folders.mjs');
+const { explainIfAsked, prepareInspector, useFreeInspectorPorts } = await import('./watch/inspect.mjs');
+const { newProgress } = await import('./shared/progress.mjs');
+const { runCommand, tell } = await import('./shared/run-command.mjs');
+const { compileOnly, findBuildWork, setUpWithServers } = await import('./build/set-up.mjs');
 
 explainIfAsked(process.argv.slice(2));
 useFreeInspectorPorts();
@@ -19,9 +19,9 @@ const hashBuildTools = () => hashFiles([...listFiles('bootstrap', '.mjs'), 'pack
 const loadedBuildTools = hashBuildTools();
 await setUpWithServers(progress, { verbose: true, buildsApart: true }).catch(tell);
 // These modules need the packages and the build.
-const { translateDecorators } = await import('./compile.mjs');
-const { Reloader } = await import('./reloader.mjs');
-const { watchSources } = await import('./watch-sources.mjs');
+const { translateDecorators } = await import('./build/compile.mjs');
+const { Reloader } = await import('./watch/reloader.mjs');
+const { watchSources } = await import('./watch/watch-sources.mjs');
 
 const { args, env } = await prepareInspector(process.argv.slice(2)).catch(tell);
 const up = [join(root, 'bootstrap/cli.mjs'), 'up', ...args];

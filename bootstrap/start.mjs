@@ -1,5 +1,5 @@
 // `npm start`: everything that is needed, and then the shop.
-import { runTool } from './run-tool.mjs';
+import { runTool } from './shared/run-tool.mjs';
 
 await runTool('bundle/cli/main.js', {
   args: ['up', ...process.argv.slice(2)],

@@ -1,6 +1,6 @@
 // `npm test`: the quick suites, or any suite whose path matches a pattern.
-import { quietReport, runJest, selectSuites, setUpTests } from './jest.mjs';
-import { namesPath, selectsSuites, toSourcePath } from './test-paths.mjs';
+import { quietReport, runJest, selectSuites, setUpTests } from './shared/jest.mjs';
+import { namesPath, selectsSuites, toSourcePath } from './shared/test-paths.mjs';
 
 await setUpTests();
 const args = process.argv.slice(2).map(toSourcePath);

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { runTool } from './run-tool.mjs';
+import { runTool } from './shared/run-tool.mjs';
 
 if (process.argv[2] === 'store' && process.argv[3] === 'run') {
   // This process becomes the member, so that signals reach it.

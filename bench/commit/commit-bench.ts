@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { requirePgbench } from '../find-tools.js';
 import type { Skew } from '../limit/order-script.js';
 import { coordinatedStage, warmUpClients } from '../order/order-bench.js';

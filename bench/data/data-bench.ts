@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { requirePgbench } from '../find-tools.js';
 import type { TimeOptions } from '../order/order-options.js';
 import { withShop } from '../shop/with-shop.js';

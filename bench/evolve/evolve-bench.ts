@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';

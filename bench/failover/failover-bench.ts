@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import type { Cluster } from '#client/database-client.js';
 import { findServer } from '#launcher/system/find-server.js';
 import { waitUntil } from '../../tests/e2e/wait-until.js';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { whole } from '#cli/reports/figures.js';
 import { Failure } from '#client/failure.js';
 import type { ShopStatus } from '#launcher/shop/inspect-shop.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { requirePgbench, requireWrk } from '../find-tools.js';
 import type { OrderCase } from '../limit/order-script.js';
 import type { BenchShop } from '../shop/bench-shop.js';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { requirePgbench } from '../find-tools.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { responsesPerSecondOf, withStartedShop, type StartedShop } from '../idle/started-shop.js';
 import { describeMachine } from '../report/machine.js';
 import { comparisonTable } from '../report/operation-reports.js';

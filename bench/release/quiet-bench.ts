@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { asSuperuser } from '#launcher/postgres/roles.js';
 import { invariant } from '#protocols/assert.js';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { LauncherClient } from '#client/launcher-client.js';
 import { besideLoad } from '#hosts/load/beside-load.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 import { buildFormerRelease } from '../../tests/cluster/former-release.js';
 import type { Machine } from '../report/machine.js';

@@ -2,8 +2,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 import { join } from 'node:path';
 
-import { listPostgres } from '#bootstrap/find-postgres.mjs';
-import { readVersion } from '#bootstrap/folders.mjs';
+import { listPostgres } from '#bootstrap/install/find-postgres.mjs';
+import { readVersion } from '#bootstrap/shared/folders.mjs';
 import { findServer } from '#launcher/system/find-server.js';
 import { repositoryRoot } from '#launcher/repository.js';
 

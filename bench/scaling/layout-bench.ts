@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { describeMachine } from '../report/machine.js';
 import { ClosedLoop } from './closed-loop.js';
 import type { LayoutPlan, LayoutResult, LayoutShop } from './scaling-result.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { describeMachine, type Machine } from '../report/machine.js';
 import { spread, tableOf, type Table } from '../report/section.js';
 import { compare } from '../step/step-bench.js';

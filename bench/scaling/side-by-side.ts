@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { inspectShop } from '#launcher/shop/inspect-shop.js';
 import { findLiveRun } from '#launcher/state/run-record.js';
 import { sumOf } from '../report/section.js';

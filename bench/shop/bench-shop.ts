@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { resendingFetch } from '#client/resending-fetch.js';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { deleteData } from '#launcher/state/data-folder.js';

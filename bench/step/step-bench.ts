@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { ComparedShop, Comparison, ComparisonName } from '#contract/console/comparison.js';
 import { describeMachine, type Machine } from '../report/machine.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { StoreClient, type StoreResult } from '#service-kit/store/store-client.js';
 import { percentile } from '#hosts/observe/write-gap.js';
 import { describeMachine, type Machine } from '../report/machine.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import type { RemoteTransport } from '#contract/choices.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import { transports, type StepTimes } from '#labs/rpc/steps.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';

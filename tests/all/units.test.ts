@@ -11,9 +11,7 @@ import { listUnits } from './units.js';
 
 const units = listUnits();
 const argumentsOf = (script) =>
-  units
-    .filter(({ command }) => command[0] === `bootstrap/${script}.mjs`)
-    .map(({ command }) => command.slice(1));
+  units.filter(({ command }) => command[0].endsWith(`/${script}.mjs`)).map(({ command }) => command.slice(1));
 const sorted = (names: string[]) => names.toSorted();
 const node = (...args) =>
   execFileSync(process.execPath, args, {

@@ -1,5 +1,5 @@
 /** The units of `npm run test:all`. All minutes are estimates for two cores. */
-import { listSources } from '#bootstrap/folders.mjs';
+import { listSources } from '#bootstrap/shared/folders.mjs';
 import { formerReleases } from '../cluster/former-release.js';
 import { crashActions, provenProtocols } from '../crash/cases.js';
 import { knownBugs } from '../mutations/shop/known-bugs.js';
@@ -131,5 +131,6 @@ export function listUnits(): Unit[] {
 }
 
 function unit(name: string, minutes: number, script: string, ...args: string[]): Unit {
-  return { name, minutes, command: [`bootstrap/${script}.mjs`, ...args] };
+  const folder = script === 'test' ? 'bootstrap' : 'bootstrap/scripts';
+  return { name, minutes, command: [`${folder}/${script}.mjs`, ...args] };
 }

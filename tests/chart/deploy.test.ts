@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { findProgram } from '#bootstrap/find-program.mjs';
-import { hashImageFiles } from '#bootstrap/image-files.mjs';
+import { findProgram } from '#bootstrap/install/find-program.mjs';
+import { hashImageFiles } from '#bootstrap/build/image-files.mjs';
 import { packChanges, writeArchive } from '#deploy/image-archive.js';
 import { commandsOf, wordsOf } from '../docs/shell-commands.js';
 import { findHelm, root } from './tools.js';
@@ -70,7 +70,7 @@ function deploy(args, replies = {}, { env = {}, without = '', isRepeated = false
     }
     const { status, stdout, stderr } = spawnSync(
       process.execPath,
-      ['bootstrap/deploy.mjs', '--cluster', cluster, ...args],
+      ['bootstrap/scripts/deploy.mjs', '--cluster', cluster, ...args],
       {
         cwd: root,
         env: { PATH: folder, HOME: folder, ...env },

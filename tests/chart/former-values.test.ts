@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { listFiles } from '#bootstrap/folders.mjs';
+import { listFiles } from '#bootstrap/shared/folders.mjs';
 import { formerNames } from '#contract/former-names.js';
 import { chooseValues, serviceNames } from '#launcher/plan/topology.js';
 import { readOwnValues } from '#launcher/plan/values/own-values.js';

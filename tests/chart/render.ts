@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { hashFiles, listFiles } from '#bootstrap/folders.mjs';
+import { hashFiles, listFiles } from '#bootstrap/shared/folders.mjs';
 import { kubeVersionOption } from '#kube/chart-needs.js';
 import { chartFolder, findHelm, root } from './tools.js';
 

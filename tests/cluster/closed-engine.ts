@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { closeSync, cpSync, existsSync, mkdirSync, openSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
-import { hashFiles, listFiles } from '#bootstrap/folders.mjs';
+import { hashFiles, listFiles } from '#bootstrap/shared/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { root } from '../chart/tools.js';
 import { removeLeftContainers } from '../containers/engine.js';

@@ -47,23 +47,27 @@ export function checkDeployLoop(target: Target): Promise<string> {
 
 /** Saves a syntax error, and then an edit. @returns the version of the edit */
 function saveUnderWatch(deployed: DeployedShop, customer: TestCustomer): Promise<string> {
-  return whileRunning(deployed, `bootstrap/deploy.mjs --watch ${deployed.clusterOptions}`, async (read) => {
-    const nextDeploy = (): Promise<string> => read(/Watching for changes/);
-    const replaced = await deployed.replacedBy(async () => {
-      assert.match(await nextDeploy(), /CONFIRMED/);
-      deployed.append(accountFile, 'const = ;\n');
-      assert.match(await nextDeploy(), /accounts\.controller\.ts:\d+.*has failed/s);
-    });
-    assert.deepEqual(replaced, []);
-    const version = deployed.editAccount();
-    assert.match(await nextDeploy(), /✓ load the changed files into the nodes.*CONFIRMED/s);
-    await deployed.run(`kubectl delete pod shop-tristate-account-1 --namespace ${shop}`);
-    await deployed.run(
-      `kubectl rollout status statefulset/shop-tristate-account --namespace ${shop} --timeout 5m`,
-    );
-    await waitForVersions(customer, version);
-    return version;
-  });
+  return whileRunning(
+    deployed,
+    `bootstrap/scripts/deploy.mjs --watch ${deployed.clusterOptions}`,
+    async (read) => {
+      const nextDeploy = (): Promise<string> => read(/Watching for changes/);
+      const replaced = await deployed.replacedBy(async () => {
+        assert.match(await nextDeploy(), /CONFIRMED/);
+        deployed.append(accountFile, 'const = ;\n');
+        assert.match(await nextDeploy(), /accounts\.controller\.ts:\d+.*has failed/s);
+      });
+      assert.deepEqual(replaced, []);
+      const version = deployed.editAccount();
+      assert.match(await nextDeploy(), /✓ load the changed files into the nodes.*CONFIRMED/s);
+      await deployed.run(`kubectl delete pod shop-tristate-account-1 --namespace ${shop}`);
+      await deployed.run(
+        `kubectl rollout status statefulset/shop-tristate-account --namespace ${shop} --timeout 5m`,
+      );
+      await waitForVersions(customer, version);
+      return version;
+    },
+  );
 }
 
 async function releaseVersions(

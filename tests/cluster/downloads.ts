@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { hashFiles } from '#bootstrap/folders.mjs';
+import { hashFiles } from '#bootstrap/shared/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { root } from '../chart/tools.js';
 import { engineFolder } from '../containers/engine.js';

@@ -182,7 +182,7 @@ async function repeatInEngine(
   }
   await withClosedEngine(standIns === true, async () => {
     if (!keepEngine) {
-      const inner = spawn(enter, [process.execPath, 'bootstrap/test-cluster.mjs', ...args], {
+      const inner = spawn(enter, [process.execPath, 'bootstrap/scripts/test-cluster.mjs', ...args], {
         cwd: root,
         stdio: 'inherit',
       });

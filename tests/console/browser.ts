@@ -1,5 +1,5 @@
 import { chromium, type Browser } from 'playwright-core';
-import { findBrowser } from '#bootstrap/system-parts.mjs';
+import { findBrowser } from '#bootstrap/install/system-parts.mjs';
 
 /** Starts the system's Chromium. `npm run test:system` installs it where it can. */
 export function startBrowser(): Promise<Browser> {

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { hashFiles, listFiles } from '#bootstrap/folders.mjs';
-import { withImports } from '#bootstrap/imports.mjs';
+import { hashFiles, listFiles } from '#bootstrap/shared/folders.mjs';
+import { withImports } from '#bootstrap/build/imports.mjs';
 import { root } from '../chart/tools.js';
 import type { Engine } from './engine.js';
 import { run } from './run.js';
@@ -17,7 +17,7 @@ const buildFiles = [
   'Dockerfile',
   'package-lock.json',
   ...listFiles('bootstrap', '.yaml'),
-  ...withImports(['bootstrap/build.mjs', 'bootstrap/image.mjs']),
+  ...withImports(['bootstrap/build.mjs', 'bootstrap/build/image.mjs']),
 ];
 /** Hash of the files with which the complete build has passed. It is committed, so that each version is built once. */
 const builtVersion = path.join(root, 'tests/containers/complete-build.txt');
@@ -43,7 +43,7 @@ function dockerfileForOutput(checkout: string): string {
 
 /** Fills a folder with a build context that takes the output of the last build. @returns the folder */
 export function writeOutputContext(context: string, checkout = root): string {
-  execFileSync(process.execPath, ['bootstrap/image.mjs'], { cwd: checkout });
+  execFileSync(process.execPath, ['bootstrap/build/image.mjs'], { cwd: checkout });
   for (const file of ['package.json', 'package-lock.json', 'dist/image'])
     cpSync(path.join(checkout, file), path.join(context, file), { recursive: true });
   writeFileSync(path.join(context, 'Dockerfile'), dockerfileForOutput(checkout));

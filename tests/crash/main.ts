@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { jsonOption, printJson } from '#cli/options.js';
 import { listOf } from '../../bench/list-of.js';

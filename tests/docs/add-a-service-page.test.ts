@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { listFiles, root } from '#bootstrap/folders.mjs';
+import { listFiles, root } from '#bootstrap/shared/folders.mjs';
 import { expectGenerated } from '../run/expect-generated.js';
 
 /** A link to a file of the example, and the block of code after it. */

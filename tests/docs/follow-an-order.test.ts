@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { root } from '#bootstrap/folders.mjs';
+import { root } from '#bootstrap/shared/folders.mjs';
 import { debit } from '#services/account/adapters/account-statements.js';
 
 const read = (file) => readFileSync(join(root, file), 'utf8');

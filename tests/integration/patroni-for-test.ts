@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Client } from 'pg';
 import { parse } from 'yaml';
-import { listPostgres } from '#bootstrap/find-postgres.mjs';
+import { listPostgres } from '#bootstrap/install/find-postgres.mjs';
 import { findServer } from '#launcher/system/find-server.js';
 import { freezeTree, killTree, thaw } from '#launcher/system/freeze-tree.js';
 import { endProcess, findProcess, workingFolder, type ProcessId } from '#launcher/system/process-table.js';

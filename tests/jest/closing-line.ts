@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '#bootstrap/folders.mjs';
+import { root } from '#bootstrap/shared/folders.mjs';
 import { readStarts } from './start-times.js';
 
 interface SuiteResult {

@@ -2,7 +2,7 @@
 import { constants, setPriority } from 'node:os';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
-import '../../bootstrap/work-arounds.mjs';
+import '../../bootstrap/shared/work-arounds.mjs';
 
 // lanes-runner.mjs names the lane of each worker.
 if (process.env.JEST_LANE === 'background') setPriority(constants.priority.PRIORITY_LOW);

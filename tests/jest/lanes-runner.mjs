@@ -1,8 +1,8 @@
 // Plain JavaScript: the types of jest-runner describe its CommonJS version, and Node loads the ESM one.
 import TestRunner from 'jest-runner';
 
-import { newProgress } from '../../bootstrap/progress.mjs';
-import { setUp } from '../../bootstrap/set-up.mjs';
+import { newProgress } from '../../bootstrap/shared/progress.mjs';
+import { setUp } from '../../bootstrap/build/set-up.mjs';
 import { projects } from './projects.mjs';
 
 const laneOf = ({ context }) => projects.find(({ name }) => name === context.config.displayName.name).lane;

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { listFiles, listSources } from '#bootstrap/folders.mjs';
+import { listFiles, listSources } from '#bootstrap/shared/folders.mjs';
 import { projects } from './projects.mjs';
 
 it('Jest finds every suite. Move any other suite beside its module, and name it *.test.ts or *.spec.ts', () => {

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { root } from '../../bootstrap/folders.mjs';
+import { root } from '../../bootstrap/shared/folders.mjs';
 
 /** @param {string} source */
 const outputOf = (source) => join(root, 'dist', relative(root, source)).replace(/\.ts$/, '.js');

@@ -1,6 +1,6 @@
 /** A seeded sample of `npm run crash -- --histories`. */
 import { expect, it, jest } from '@jest/globals';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { playRounds } from '../crash/histories/play-rounds.js';
 
 jest.setTimeout(900_000);

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { listFiles, readVersion } from '#bootstrap/folders.mjs';
+import { listFiles, readVersion } from '#bootstrap/shared/folders.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 import { newTempFolder } from '../run/temp-folder.js';
 
@@ -30,7 +30,7 @@ function node(args: string[], cache = join(folder, 'cache')): { stdout: string; 
 
 /** Runs a script in the form of a bundle, whose program has this body. @returns all that it prints */
 function runProgram(body: string, flags: string[] = [], cache?: string): string {
-  const loader = pathToFileURL(join(repositoryRoot, 'bootstrap/code-cache.mjs')).href;
+  const loader = pathToFileURL(join(repositoryRoot, 'bootstrap/build/code-cache.mjs')).href;
   const entry = `import { runBundled } from '${loader}'; await runBundled(import.meta, './script.cjs', 'program');`;
   writeFileSync(join(folder, 'main.mjs'), entry);
   writeFileSync(join(folder, 'script.cjs'), `(function (all, require) { all.program = () => { ${body} }; })`);
@@ -123,7 +123,7 @@ describe('the code cache', () => {
   });
 
   it('is filled for the image, without a configuration', () => {
-    node([join(repositoryRoot, 'bootstrap/fill-code-cache.mjs')]);
+    node([join(repositoryRoot, 'bootstrap/build/fill-code-cache.mjs')]);
     expect(readdirSync(join(folder, 'cache'))).toEqual(
       expect.arrayContaining(['order-main.bin', 'monolith-main.bin', 'store-main.bin']),
     );

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { namesPath, selectsSuites, toSourcePath } from '#bootstrap/test-paths.mjs';
+import { namesPath, selectsSuites, toSourcePath } from '#bootstrap/shared/test-paths.mjs';
 import { waitUntil } from '../e2e/wait-until.js';
 import { copyRepository } from '../run/copy-repository.js';
 import { newTempFolder } from '../run/temp-folder.js';

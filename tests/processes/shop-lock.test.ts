@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { Launcher } from '#launcher/shop/launcher.js';
 import { findProcess } from '#launcher/system/process-table.js';
 import { ownProcessId } from '#launcher/state/run-record.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { copyFileSync, mkdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
-import { root } from '#bootstrap/folders.mjs';
+import { root } from '#bootstrap/shared/folders.mjs';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newTempFolder } from '../run/temp-folder.js';
 
@@ -11,7 +11,7 @@ import { newTempFolder } from '../run/temp-folder.js';
 const script = `
   import { once } from 'node:events';
   import { existsSync, readFileSync } from 'node:fs';
-  import { watchSources } from './bootstrap/watch-sources.mjs';
+  import { watchSources } from './bootstrap/watch/watch-sources.mjs';
   const [folder, file] = process.argv.slice(1);
   const work = async (nextChange) => {
     console.log(existsSync(file) ? readFileSync(file, 'utf8') : 'missing');

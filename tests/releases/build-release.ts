@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { listPostgres } from '#bootstrap/find-postgres.mjs';
+import { listPostgres } from '#bootstrap/install/find-postgres.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 import { lastRelease } from './read-surface.js';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '#bootstrap/folders.mjs';
+import { root } from '#bootstrap/shared/folders.mjs';
 
 /** Copies the working tree and its build into a folder whose sources a test may change. The packages are shared. */
 export function copyRepository(copy: string): string {

@@ -1,5 +1,5 @@
-import { newProgress } from '#bootstrap/progress.mjs';
-import { browserParts, ensureSystemParts } from '#bootstrap/system-parts.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
+import { browserParts, ensureSystemParts } from '#bootstrap/install/system-parts.mjs';
 import start from './start.js';
 
 /** Without a browser only the console's tests fail, so the run goes on. */

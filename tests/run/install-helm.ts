@@ -1,5 +1,5 @@
-import { ensureChartTools } from '#bootstrap/chart-tools.mjs';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { ensureChartTools } from '#bootstrap/install/chart-tools.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import start from './start.js';
 
 export default async function installHelm(): Promise<void> {

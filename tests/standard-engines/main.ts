@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { Command } from 'commander';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Steps } from '../containers/steps.js';
 import { runProgram } from '../run-program.js';
 import { CommandLineShop } from './command-line-shop.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { listFiles, root } from '#bootstrap/folders.mjs';
+import { listFiles, root } from '#bootstrap/shared/folders.mjs';
 
 const read = (path) => readFileSync(join(root, path), 'utf8');
 

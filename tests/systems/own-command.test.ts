@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, expect, it } from '@jest/globals';
-import { readVersion, root } from '#bootstrap/folders.mjs';
+import { readVersion, root } from '#bootstrap/shared/folders.mjs';
 import { newTempFolder } from '../run/temp-folder.js';
 
 // This folder name deliberately contains characters that need quoting in a shell, and escaping in JSON.

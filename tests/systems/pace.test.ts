@@ -10,7 +10,7 @@ const deadlineMs = 60_000;
 function startPacer(command: string, idleMs: string) {
   const script = `
     import { spawn } from 'node:child_process';
-    import { pace } from './bootstrap/pace.mjs';
+    import { pace } from './bootstrap/shared/pace.mjs';
     const child = spawn('sh', ['-c', ${JSON.stringify(command)}], { detached: true, stdio: 'inherit' });
     await pace(child, () => ${idleMs});
     process.exitCode = child.exitCode;`;

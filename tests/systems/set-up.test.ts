@@ -37,7 +37,7 @@ beforeEach(() => {
 describe('the installation with apt', () => {
   const install = (offered: string, name = 'postgresql'): SpawnSyncReturns<string> => {
     addProgram('bin/apt-cache', `printf 'postgresql:\\n  Installed: (none)\\n  Candidate: ${offered}\\n'`);
-    return run('sh', 'bootstrap/install-with-apt.sh', name, 'nginx');
+    return run('sh', 'bootstrap/install/install-with-apt.sh', name, 'nginx');
   };
 
   it('takes PostgreSQL from its project on Ubuntu 22.04, and names both versions', () => {
@@ -90,8 +90,8 @@ describe('a sudo that needs a password', () => {
       Object.defineProperty(process, 'platform', { value: 'linux' });
       process.getuid = () => 1000;
       process.stdin.isTTY = ${hasTerminal};
-      const { ensureSystemParts } = await import('#bootstrap/system-parts.mjs');
-      const { newProgress } = await import('#bootstrap/progress.mjs');
+      const { ensureSystemParts } = await import('#bootstrap/install/system-parts.mjs');
+      const { newProgress } = await import('#bootstrap/shared/progress.mjs');
       await ensureSystemParts(newProgress(), [{ program: 'new-server', apt: 'new-server' }]);`);
   };
 
@@ -115,8 +115,8 @@ describe('a user who cannot install a server', () => {
     return evaluate(`
       Object.defineProperty(process, 'platform', { value: 'linux' });
       process.getuid = () => 1000;
-      const { ensureSystemParts, shopParts } = await import('#bootstrap/system-parts.mjs');
-      const { newProgress } = await import('#bootstrap/progress.mjs');
+      const { ensureSystemParts, shopParts } = await import('#bootstrap/install/system-parts.mjs');
+      const { newProgress } = await import('#bootstrap/shared/progress.mjs');
       shopParts.splice(0, 3, { ...shopParts[0], find: () => undefined });
       await ensureSystemParts(newProgress(), shopParts, ${stage});`);
   };
@@ -140,8 +140,8 @@ it.each([
   const { stdout } = evaluate(`
     Object.defineProperty(process, 'platform', { value: 'linux' });
     process.getuid = () => 1000;
-    const { findInstaller } = await import('#bootstrap/installer.mjs');
-    const { shopParts } = await import('#bootstrap/system-parts.mjs');
+    const { findInstaller } = await import('#bootstrap/install/installer.mjs');
+    const { shopParts } = await import('#bootstrap/install/system-parts.mjs');
     console.log(findInstaller(shopParts, (name) => name === '${tool}').shown);`);
   expect(stdout.trim()).toBe(command);
 });
@@ -152,7 +152,8 @@ it('does not use a PostgreSQL whose installation was interrupted', () => {
   const findNewest = () =>
     evaluate(`
       process.env.PATH += ':' + process.env.DPKG_ROOT + '/conda/bin';
-      console.log((await import('#bootstrap/find-postgres.mjs')).listPostgres()[0].major === 99);`).stdout;
+      console.log((await import('#bootstrap/install/find-postgres.mjs')).listPostgres()[0].major === 99);`)
+      .stdout;
   expect(findNewest()).toBe('true\n');
   writeFileSync(inSystem('conda.unfinished'), '');
   expect(findNewest()).toBe('false\n');
@@ -163,7 +164,7 @@ describe('the first installation of packages', () => {
     packages: { '': {}, 'node_modules/a/node_modules/@b/c': { version: '1.2.3' } },
   });
   const doWork = (options = {}) => {
-    const module = JSON.stringify(inSystem('bootstrap/packages.mjs'));
+    const module = JSON.stringify(inSystem('bootstrap/install/packages.mjs'));
     writeFileSync(inSystem('calls'), '');
     return evaluate(
       `await (await import(${module})).findPackagesWork(${JSON.stringify(options)})?.(() => {})`,
@@ -212,8 +213,8 @@ describe('the first installation of packages', () => {
   it('omits no package that the shop, its tools or the examples import', () => {
     const { stdout } = evaluate(`
       import { readFileSync } from 'node:fs';
-      import { listFiles } from '#bootstrap/folders.mjs';
-      import { CHECK_PACKAGES } from '#bootstrap/packages.mjs';
+      import { listFiles } from '#bootstrap/shared/folders.mjs';
+      import { CHECK_PACKAGES } from '#bootstrap/install/packages.mjs';
       const imports = new RegExp("(from |import[ (])'(" + CHECK_PACKAGES.join('|') + ")['/]");
       const sources = ['packages', 'services', 'tools', 'examples']
         .flatMap((folder) => [...listFiles(folder, '.ts'), ...listFiles(folder, '.tsx')])
@@ -226,8 +227,8 @@ describe('the first installation of packages', () => {
 it('names pipx for Patroni, which Homebrew lacks', () => {
   const { stdout } = evaluate(`
     Object.defineProperty(process, 'platform', { value: 'darwin' });
-    const { findInstaller } = await import('#bootstrap/installer.mjs');
-    const { engineParts } = await import('#bootstrap/system-parts.mjs');
+    const { findInstaller } = await import('#bootstrap/install/installer.mjs');
+    const { engineParts } = await import('#bootstrap/install/system-parts.mjs');
     console.log(findInstaller(engineParts).shown);`);
   expect(stdout.trim()).toBe(
     "brew install etcd pipx haproxy redis && pipx install 'patroni[etcd3,psycopg3]'",
@@ -237,7 +238,7 @@ it('names pipx for Patroni, which Homebrew lacks', () => {
 it("passes over Ubuntu's Chromium, which is a snap", () => {
   for (const name of ['chromium', 'chromium-browser']) addProgram(`bin/${name}`, 'exec /snap/bin/chromium');
   addProgram('bin/google-chrome');
-  const { stdout } = evaluate("console.log((await import('#bootstrap/browser.mjs')).findBrowser())");
+  const { stdout } = evaluate("console.log((await import('#bootstrap/install/browser.mjs')).findBrowser())");
   expect(stdout.trim()).toBe(inSystem('bin/google-chrome'));
 });
 
@@ -251,6 +252,8 @@ it('keeps LF in scripts when Git converts line ends, as on Windows', () => {
 });
 
 it('keeps the state of a checkout in .tristate, as earlier releases did', () => {
-  const { stdout } = evaluate("console.log((await import('#bootstrap/user-folders.mjs')).stateFolder)");
+  const { stdout } = evaluate(
+    "console.log((await import('#bootstrap/shared/user-folders.mjs')).stateFolder)",
+  );
   expect(stdout.trim()).toBe(path.join(root, '.tristate'));
 });

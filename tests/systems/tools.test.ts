@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { listFiles } from '#bootstrap/folders.mjs';
+import { listFiles } from '#bootstrap/shared/folders.mjs';
 
 const root = path.join(import.meta.dirname, '..', '..', '..');
 const deadlineMs = 60_000;

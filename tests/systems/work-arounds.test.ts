@@ -7,17 +7,19 @@ const evaluate = (code: string, env = {}) =>
 
 it("a script passes npm's settings on to its children, except for allow-scripts", () => {
   const script = `
-    import './bootstrap/node-version.mjs';
-    import { runCommand } from './bootstrap/run-command.mjs';
+    import './bootstrap/shared/node-version.mjs';
+    import { runCommand } from './bootstrap/shared/run-command.mjs';
     console.log(await runCommand('env', []));`;
   const { stdout } = evaluate(script, { npm_config_allow_scripts: 'esbuild', npm_config_fund: 'false' });
   expect(stdout.match(/^npm_\w+/gm)).toEqual(['npm_config_fund']);
 });
 
-it.each(['bootstrap/node-version.mjs', 'bootstrap/code-cache.mjs', 'tests/jest/environment.mjs'])(
-  'a process that has loaded %s survives if an imitated macOS refuses the type of service',
-  (module) => {
-    const script = `
+it.each([
+  'bootstrap/shared/node-version.mjs',
+  'bootstrap/build/code-cache.mjs',
+  'tests/jest/environment.mjs',
+])('a process that has loaded %s survives if an imitated macOS refuses the type of service', (module) => {
+  const script = `
     import { createServer } from 'node:http';
     import { Socket } from 'node:net';
     Object.defineProperty(process, 'platform', { value: 'darwin' });
@@ -29,6 +31,5 @@ it.each(['bootstrap/node-version.mjs', 'bootstrap/code-cache.mjs', 'tests/jest/e
       const { ok } = await fetch('http://127.0.0.1:' + server.address().port);
       process.exit(ok ? 0 : 1);
     });`;
-    expect(evaluate(script)).toMatchObject({ status: 0, stderr: '' });
-  },
-);
+  expect(evaluate(script)).toMatchObject({ status: 0, stderr: '' });
+});

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { root } from '#bootstrap/folders.mjs';
+import { root } from '#bootstrap/shared/folders.mjs';
 import { newTempFolder } from '../run/temp-folder.js';
 
 const core = 'packages/protocols/commit';

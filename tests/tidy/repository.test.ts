@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { BUILT_IN_PROGRAMS } from '#bootstrap/programs.mjs';
+import { BUILT_IN_PROGRAMS } from '#bootstrap/build/programs.mjs';
 import { deadFileFindings } from './dead-files.js';
 import { deletionFindings } from './deletion-rules.js';
 import { commandFindings, linkFindings, tristateCommandsIn } from './document-rules.js';

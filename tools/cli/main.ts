@@ -27,7 +27,7 @@ import { addTransaction } from './commands/transaction.js';
 import { addTransfer } from './commands/transfer.js';
 import { addUp } from './commands/up.js';
 import { addVerify } from './commands/verify.js';
-import { readVersion } from '#bootstrap/folders.mjs';
+import { readVersion } from '#bootstrap/shared/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { describeSystemError } from '#client/system-error.js';
 import { UnreadableFile } from '#input/text-file.js';

@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 
 import { formatDuration, parseDuration, type DurationUnit } from '#input/duration.js';
 import { toHalfWidth } from '#input/half-width.js';
-import { isCheckout } from '#bootstrap/folders.mjs';
+import { isCheckout } from '#bootstrap/shared/folders.mjs';
 import type { Release } from '#kube/release.js';
 import { defaultStateFolder } from '#launcher/state/state-folder.js';
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { delimiter, resolve } from 'node:path';
-import { findProgram } from '#bootstrap/find-program.mjs';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { findProgram } from '#bootstrap/install/find-program.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import type { CommandEnd } from '#contract/console/experiment.js';

@@ -1,7 +1,7 @@
 // The image that Docker builds from the Dockerfile. An edit of the code does not rebuild it, but becomes a layer on top.
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hashFiles, listFiles } from '#bootstrap/folders.mjs';
+import { hashFiles, listFiles } from '#bootstrap/shared/folders.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 import { unpackImage, type SavedImage } from './image-archive.js';
 import type { FileHashes } from './program-tags.js';
@@ -41,7 +41,7 @@ export async function provideBaseImage(
     '--rm',
     '--network=none',
     name,
-    'bootstrap/image-hash.mjs',
+    'bootstrap/build/image-hash.mjs',
   ]);
   const base = {
     ...(await saveImage(shell, name, folder)),
@@ -75,7 +75,13 @@ function hashRecipeFiles(): string {
     .map((path) => path.replace(/[^/]*[*?].*/, ''))
     .filter((path) => /\w/.test(path) && existsSync(join(repositoryRoot, path)))
     .flatMap((path) => (statSync(join(repositoryRoot, path)).isFile() ? path : listFiles(path, '')));
-  return hashFiles(['Dockerfile', '.dockerignore', 'package-lock.json', 'bootstrap/image.mjs', ...copied]);
+  return hashFiles([
+    'Dockerfile',
+    '.dockerignore',
+    'package-lock.json',
+    'bootstrap/build/image.mjs',
+    ...copied,
+  ]);
 }
 
 /** Returns the ids of the images after FROM that Docker has, so that `docker pull` of a newer Node causes a build. */

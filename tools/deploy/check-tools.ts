@@ -1,5 +1,5 @@
 import { delimiter } from 'node:path';
-import { findProgram } from '#bootstrap/find-program.mjs';
+import { findProgram } from '#bootstrap/install/find-program.mjs';
 import type { Shell } from './shell.js';
 
 const installationPages = {

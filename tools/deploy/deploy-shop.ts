@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { alone } from '#bootstrap/alone.mjs';
+import { alone } from '#bootstrap/shared/alone.mjs';
 import { Failure } from '#client/failure.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import { UnreadableFile } from '#input/text-file.js';

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { alone } from '#bootstrap/alone.mjs';
-import { hashImageFiles } from '#bootstrap/image-files.mjs';
+import { alone } from '#bootstrap/shared/alone.mjs';
+import { hashImageFiles } from '#bootstrap/build/image-files.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 import { valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
 import { provideBaseImage, type BaseImage } from './base-image.js';

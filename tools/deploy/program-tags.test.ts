@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { hashImageFiles } from '#bootstrap/image-files.mjs';
-import { withImports } from '#bootstrap/imports.mjs';
+import { hashImageFiles } from '#bootstrap/build/image-files.mjs';
+import { withImports } from '#bootstrap/build/imports.mjs';
 import { fillInTags, pendingTags, tagPrograms } from './program-tags.js';
 
 const files = hashImageFiles();
@@ -27,7 +27,7 @@ describe("a program's tag", () => {
     ['dist/examples/shipping/shipping.module.js', ['shipping']],
     ['dist/openapi.json', ['order']],
     ['dist/console/index.html', ['console']],
-    ['bootstrap/code-cache.mjs', running],
+    ['bootstrap/build/code-cache.mjs', running],
     ['services/account/of-unknown-reader/query.sql', running],
   ])('changes with %s for %j', (path, programs) => {
     const edited = tagPrograms({ ...files, [path]: 'edited' }, 'base');

@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { listFiles } from '#bootstrap/folders.mjs';
-import { listConsoleFiles } from '#bootstrap/image-files.mjs';
-import { withImports } from '#bootstrap/imports.mjs';
-import { isBundled, listMainModules, listOwnFiles } from '#bootstrap/programs.mjs';
+import { listFiles } from '#bootstrap/shared/folders.mjs';
+import { listConsoleFiles } from '#bootstrap/build/image-files.mjs';
+import { withImports } from '#bootstrap/build/imports.mjs';
+import { isBundled, listMainModules, listOwnFiles } from '#bootstrap/build/programs.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 
 /** The hash of each file of an image, by its path. */
@@ -54,7 +54,7 @@ export function tagPrograms(files: FileHashes, base: string): Tags {
 
 /** Returns the files of the image that each program runs or reads. A bundle's entry file has a hash of its modules. */
 function listProgramFiles(paths: readonly string[]): Map<string, string[]> {
-  const loader = [...withImports(['bootstrap/code-cache.mjs']), 'bootstrap/bundle.mjs'];
+  const loader = [...withImports(['bootstrap/build/code-cache.mjs']), 'bootstrap/build/bundle.mjs'];
   const entryOf = (name: string): string => `${bundles}/${name}/main.js`;
   const filesByProgram = new Map([
     // The console's labs start members of the store.

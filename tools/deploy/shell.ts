@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { newProgress } from '#bootstrap/progress.mjs';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { repositoryRoot } from '#launcher/repository.js';
 

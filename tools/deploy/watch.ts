@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { watchSources } from '#bootstrap/watch-sources.mjs';
+import { watchSources } from '#bootstrap/watch/watch-sources.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
 
 /** Deploys now, and after each change. Each run is a process of its own, so no mistake in the code can end the watch. */
@@ -14,7 +14,7 @@ export async function deployEachSave(args: readonly string[], valuesFiles: reado
     });
   const deploy = async (): Promise<void> => {
     const env = { INIT_CWD: process.cwd(), ...process.env };
-    child = spawn(process.execPath, ['bootstrap/deploy.mjs', ...args], {
+    child = spawn(process.execPath, ['bootstrap/scripts/deploy.mjs', ...args], {
       cwd: repositoryRoot,
       env,
       stdio: 'inherit',

@@ -1,9 +1,9 @@
 import { Failure } from '#client/failure.js';
-import { findProgram } from '#bootstrap/find-program.mjs';
+import { findProgram } from '#bootstrap/install/find-program.mjs';
 import { readChartNeeds } from '#kube/chart-needs.js';
 import { chartNeeds, readClusterRoom, type ClusterRoom, type Resources } from '#kube/cluster-room.js';
 import { failed, gibibytes, isAtLeast, passed, warned, type Check } from './check.js';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { chartFolder } from '#launcher/repository.js';
 import { findOverlay, type ValuesChoice } from '#launcher/plan/topology.js';
 

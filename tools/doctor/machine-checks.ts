@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { findProblemOfNewFolder, findWriteProblem, nearestExisting } from '#launcher/state/folder-problem.js';
 import { inspectShop, listMissing } from '#launcher/shop/inspect-shop.js';
 import { portsNeeded } from '#launcher/plan/plan.js';

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-import { explainMissingPostgres, listPostgres } from '#bootstrap/find-postgres.mjs';
-import { findProgram } from '#bootstrap/find-program.mjs';
-import { findInstaller, withoutRoot } from '#bootstrap/installer.mjs';
-import { shopParts } from '#bootstrap/system-parts.mjs';
+import { explainMissingPostgres, listPostgres } from '#bootstrap/install/find-postgres.mjs';
+import { findProgram } from '#bootstrap/install/find-program.mjs';
+import { findInstaller, withoutRoot } from '#bootstrap/install/installer.mjs';
+import { shopParts } from '#bootstrap/install/system-parts.mjs';
 import { listUsablePostgres, majorOfData } from '#launcher/state/data-folder.js';
 import { findWriteProblem } from '#launcher/state/folder-problem.js';
 import { dataFolderOf, type StateFolder } from '#launcher/state/state-folder.js';

@@ -1,5 +1,5 @@
 import { availableParallelism, totalmem } from 'node:os';
-import { readVersion } from '#bootstrap/folders.mjs';
+import { readVersion } from '#bootstrap/shared/folders.mjs';
 import type {
   ExperimentEvent,
   ExperimentReport,

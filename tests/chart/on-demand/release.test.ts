@@ -26,7 +26,7 @@ it('a release is a signed package whose image is fixed by its digest', () => {
     const output = execFileSync(
       process.execPath,
       [
-        path.join(root, 'bootstrap/release.mjs'),
+        path.join(root, 'bootstrap/scripts/release.mjs'),
         '--image',
         image,
         '--sign',

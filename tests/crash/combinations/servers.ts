@@ -1,6 +1,6 @@
 /** The PostgreSQL servers of a run, which the test reads with SQL instead of asking the shop. */
 import assert from 'node:assert/strict';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { clusterOfMember } from '#contract/database/cluster-names.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { HostilePostgres } from '../../integration/hostile-postgres.js';

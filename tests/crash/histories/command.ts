@@ -1,6 +1,6 @@
 /** `npm run crash -- --histories` and `--judge`. */
 import { readFileSync } from 'node:fs';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { printJson } from '#cli/options.js';
 import { renderTable } from '#cli/text-table.js';
 import { Failure } from '#client/failure.js';

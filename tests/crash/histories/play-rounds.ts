@@ -1,6 +1,6 @@
 /** Plays rounds of traffic and faults on one shop, and judges the history of each round. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import type { Cluster, SynchronousMode } from '#client/database-client.js';
 import { repairAll } from '#client/repair-all.js';
 import { withShop } from '../../../bench/shop/with-shop.js';

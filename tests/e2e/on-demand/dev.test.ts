@@ -175,7 +175,7 @@ it(
     appendFileSync(
       join(copy, controller),
       `import * as consensus from '#generated/tristate/consensus/v1/consensus.js';
-     import { readVersion } from '#bootstrap/folders.mjs'; const version = readVersion();`,
+     import { readVersion } from '#bootstrap/shared/folders.mjs'; const version = readVersion();`,
     );
     const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
     await expectServed(`true ${manifest.version}`, count);

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, rmSync, statfsSync, symlinkSync, truncateSync, w
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { bypassWriteBlock } from '#database/evolve/write-block.js';
 import { readEvolveRecord, updateEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { writeRunRecord } from '#launcher/state/run-record.js';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { newTempFolder } from '../../run/temp-folder.js';
 import { cliPath, isRunning, useShop } from '../shop.js';
 import { waitUntil } from '../wait-until.js';

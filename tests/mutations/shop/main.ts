@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { copyRepository } from '../../run/copy-repository.js';
 import { makeOwnFolder } from '../../run/own-folder.js';
 import { knownBugs, type KnownBug } from './known-bugs.js';

@@ -7,7 +7,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { listImageFiles } from '#bootstrap/image-files.mjs';
+import { listImageFiles } from '#bootstrap/build/image-files.mjs';
 import { waitFor } from '#client/wait-for.js';
 import { classify } from '#contract/errors/outcome.js';
 import { findServer } from '#launcher/system/find-server.js';
@@ -83,7 +83,7 @@ async function work(url: string, method: string, end = '') {
 }
 
 beforeAll(async () => {
-  const script = `import { bundleServices } from './bootstrap/bundle.mjs';
+  const script = `import { bundleServices } from './bootstrap/build/bundle.mjs';
     await bundleServices({ 'cats/main': 'dist/tests/processes/added-service/main.js' }, '${bundles}');`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', script], { cwd: repositoryRoot });
   instances = await Promise.all([startInstance(), startInstance()]);

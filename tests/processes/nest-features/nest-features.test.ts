@@ -15,7 +15,7 @@ const compiled = 'dist/tests/processes/nest-features/main.js';
 /** Bundles the service as the build bundles the shop's own services, and returns the file to run. */
 function bundle(): string {
   const folder = 'dist/bundle-of-tests/services';
-  const script = `import { bundleServices } from './bootstrap/bundle.mjs';
+  const script = `import { bundleServices } from './bootstrap/build/bundle.mjs';
     await bundleServices({ 'cats/main': '${compiled}' }, '${folder}', () => true);`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', script], { cwd: repositoryRoot });
   return `${folder}/cats/main.js`;
@@ -291,7 +291,7 @@ it('runs imports that have no ending', () => {
       `import '${cats}';`,
       "const url = './dto';",
     ].join('\n');
-  const script = `import { addImportEndings } from './bootstrap/compile.mjs';
+  const script = `import { addImportEndings } from './bootstrap/build/compile.mjs';
     process.stdout.write(addImportEndings(...process.argv.slice(1)));`;
   const args = [
     '--input-type=module',

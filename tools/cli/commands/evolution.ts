@@ -1,9 +1,9 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { isCheckout } from '#bootstrap/folders.mjs';
+import { isCheckout } from '#bootstrap/shared/folders.mjs';
 import { Failure } from '#client/failure.js';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import type { Evolution } from '#contract/console/evolution.js';
 import { readConditions } from '#experiments/evolution/conditions.js';
 import { Journal } from '#experiments/evolution/journal.js';

@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { ExperimentEvent, ExperimentReport, ExperimentVerdict } from '#contract/console/experiment.js';
 import { experimentGroups } from '#contract/console/experiment-groups.js';

@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { stringify } from 'yaml';
 
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 
 import { remoteTransports, type RemoteTransport } from '#contract/choices.js';
 import { splitList } from '#input/half-width.js';

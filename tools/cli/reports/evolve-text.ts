@@ -1,4 +1,4 @@
-import { seconds } from '#bootstrap/progress.mjs';
+import { seconds } from '#bootstrap/shared/progress.mjs';
 import {
   type DeleteOldReply,
   type EvolveOutage,

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import type { ExperimentEvent, TrialPhase } from '#contract/console/experiment.js';
 
 export const phaseTexts: Readonly<Record<TrialPhase, string>> = {

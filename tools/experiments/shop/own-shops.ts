@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { newProgress } from '#bootstrap/progress.mjs';
+import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { SettingsChange } from '#contract/control/settings.js';
 import type { Cleanup } from '#hosts/cleanup.js';

@@ -1,6 +1,6 @@
 import { statfsSync } from 'node:fs';
 
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import type { EvolveRequest } from '#contract/evolve.js';

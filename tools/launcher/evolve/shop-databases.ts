@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type pg from 'pg';
 
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import {
   clusterOfDatabase,

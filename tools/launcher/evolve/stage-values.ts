@@ -1,5 +1,5 @@
 /** Decides which of the user's chart values apply to each stage of a run, and formats values for messages. */
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { isBuiltIn } from '#contract/service-names.js';
 import { chartFolder } from '../repository.js';
 import { atOtherStage, shopValues, type ShopValuesOptions } from '../servers/shop-values.js';

@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { memberName, serverName, sharedCluster } from '#contract/database/cluster-names.js';
 import { readClusterRecord, recordPathOf } from '#database/postgres/cluster-record.js';
 

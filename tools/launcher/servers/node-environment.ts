@@ -1,4 +1,4 @@
-import { codeCacheFolder } from '#bootstrap/user-folders.mjs';
+import { codeCacheFolder } from '#bootstrap/shared/user-folders.mjs';
 
 /** Variables for each Node process of a shop. */
 export const nodeEnvironment = {

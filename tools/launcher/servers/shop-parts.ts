@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import type { DataFolders } from '../state/data-folder.js';
 import { setAsideResizedStore } from './existing-data.js';
 import type { ExternalServers } from './external-servers.js';

@@ -1,4 +1,4 @@
-import type { SharedProgress } from '#bootstrap/progress.mjs';
+import type { SharedProgress } from '#bootstrap/shared/progress.mjs';
 import { recoverOptions } from '../evolve/restore-state.js';
 import { LocalConsole, type ConsoleOptions } from './local-console.js';
 import type { LocalShopOptions, StartedShop } from './local-shop.js';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { findOwnCommand } from '#bootstrap/own-command.mjs';
-import type { Progress } from '#bootstrap/progress.mjs';
+import { findOwnCommand } from '#bootstrap/shared/own-command.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { newConsoleAddress } from '#client/console-address.js';
 import { Failure } from '#client/failure.js';
 import { FrontDoorClient } from '#client/front-door-client.js';

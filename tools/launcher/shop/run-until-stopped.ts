@@ -1,4 +1,4 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 
 import { Failure } from '#client/failure.js';
 import { describeSystemError } from '#client/system-error.js';

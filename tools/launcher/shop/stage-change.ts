@@ -1,4 +1,4 @@
-import type { SharedProgress } from '#bootstrap/progress.mjs';
+import type { SharedProgress } from '#bootstrap/shared/progress.mjs';
 import type { StageSwitch } from '#contract/console/live.js';
 
 interface StageChangeParts {

@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { listPostgres, type PostgresInstallation } from '#bootstrap/find-postgres.mjs';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { listPostgres, type PostgresInstallation } from '#bootstrap/install/find-postgres.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 
 import { deleteGuarded } from './deletion/guard.js';

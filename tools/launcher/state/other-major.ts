@@ -1,6 +1,6 @@
-import { OWN_POSTGRES } from '#bootstrap/find-postgres.mjs';
-import { findInstaller } from '#bootstrap/installer.mjs';
-import { shellWord } from '#bootstrap/shell-word.mjs';
+import { OWN_POSTGRES } from '#bootstrap/install/find-postgres.mjs';
+import { findInstaller } from '#bootstrap/install/installer.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 
 /** How to open data that a major version of PostgreSQL has written which this machine does not have. */
 export function explainOtherMajor(dataFolder: string, needed: number, installed: number): string {

@@ -1,4 +1,4 @@
-import { isCheckout } from '#bootstrap/folders.mjs';
+import { isCheckout } from '#bootstrap/shared/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { isAlive } from '../system/process-table.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from './run-record.js';

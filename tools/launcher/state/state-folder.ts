@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { shellWord } from '#bootstrap/shell-word.mjs';
-import { stateFolder } from '#bootstrap/user-folders.mjs';
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
+import { stateFolder } from '#bootstrap/shared/user-folders.mjs';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { findProblemOfNewFolder, findWriteProblem } from './folder-problem.js';

@@ -1,4 +1,4 @@
-import { findProgram } from '#bootstrap/find-program.mjs';
+import { findProgram } from '#bootstrap/install/find-program.mjs';
 
 import { Failure } from '#client/failure.js';
 

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { promisify } from 'node:util';
 
-import { findFaketime } from '#bootstrap/find-faketime.mjs';
-import type { Progress } from '#bootstrap/progress.mjs';
+import { findFaketime } from '#bootstrap/install/find-faketime.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 
 type Environment = Readonly<Record<string, string>>;
@@ -69,7 +69,7 @@ const trialProgram = `
  * @throws Failure that says why no clock can be shifted on this machine
  */
 export async function prepareFaketime(progress: Progress): Promise<FaketimeEnvironments> {
-  const { clockParts, ensureSystemParts } = await import('#bootstrap/system-parts.mjs');
+  const { clockParts, ensureSystemParts } = await import('#bootstrap/install/system-parts.mjs');
   await ensureSystemParts(progress, clockParts).catch((error: Error) => {
     throw new Failure(`Clocks cannot be shifted without libfaketime. ${error.message}`);
   });

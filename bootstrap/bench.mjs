@@ -1,4 +1,0 @@
-// `npm run bench -- <name>`: measures.
-import { runTool } from './run-tool.mjs';
-
-await runTool('bench/main.js', { usesParts: (args) => !args.includes('--help') });

@@ -1,6 +1,0 @@
-// `npm run crash`: runs the shop into every fault.
-import { runTool } from './run-tool.mjs';
-
-await runTool('tests/crash/main.js', {
-  usesParts: (args) => !['--help', '--list', '--judge'].some((flag) => args.includes(flag)),
-});

@@ -1,4 +1,0 @@
-// `npm run record-talks`: records the runs on which the built-in talks fall back.
-import { runTool } from './run-tool.mjs';
-
-await runTool('bench/record-talks.js', { usesParts: (args) => !args.includes('--help') });

@@ -1,4 +1,0 @@
-// `npm run test:all`: all tests, as units that can be listed, resumed and sharded.
-import { runTool } from './run-tool.mjs';
-
-await runTool('tests/all/main.js', { usesParts: () => false });

@@ -1,4 +1,0 @@
-// `npm run test:bad-releases`: runs a catalogue of bugs as canaries, and judges `run watch` and the repair.
-import { runTool } from './run-tool.mjs';
-
-await runTool('tests/bad-releases/main.js', { usesParts: (args) => !args.includes('--help') });

@@ -1,4 +1,0 @@
-// `npm run test:cluster`: the chart on a cluster of its own, or on one of kubectl's contexts.
-import { runTool } from './run-tool.mjs';
-
-await runTool('tests/cluster/main.js', { usesParts: () => false });

@@ -1,4 +1,0 @@
-// `npm run test:engines`: the shop on Patroni, Redis Sentinel and etcd, through their failovers.
-import { runTool } from './run-tool.mjs';
-
-await runTool('tests/standard-engines/main.js', { usesParts: (args) => !args.includes('--help') });

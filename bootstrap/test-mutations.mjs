@@ -1,7 +1,0 @@
-// `npm run test:mutations`: puts known bugs back, one at a time, and runs the suites that must find them.
-import { ensureChartTools } from './chart-tools.mjs';
-import { newProgress } from './progress.mjs';
-import { runTool } from './run-tool.mjs';
-
-await ensureChartTools(newProgress());
-await runTool('tests/mutations/shop/main.js', { usesParts: () => true });

@@ -1,9 +1,9 @@
-// Jest sees the TypeScript sources, and runs their build: tests/jest/transform.mjs gives the reason.
+// Jest sees the TypeScript sources, and runs their build: tests/support/jest/transform.mjs gives the reason.
 import { spawnSync } from 'node:child_process';
 import vm from 'node:vm';
 
 import { SOURCE_FOLDERS } from './bootstrap/shared/folders.mjs';
-import { projects } from './tests/jest/projects.mjs';
+import { projects } from './tests/support/jest/projects.mjs';
 
 // `npx jest` and editors start Jest without a build and without --experimental-vm-modules. `npm test` provides both.
 if (vm.SourceTextModule === undefined && /\bjest(\.js)?$/.test(process.argv[1])) {
@@ -35,10 +35,10 @@ export default {
       ...specFolders.map((folder) => `<rootDir>/${folder}/**/*.{spec,e2e-spec}.ts`),
     ],
     testPathIgnorePatterns: ['/node_modules/', ...onDemand],
-    testEnvironment: '<rootDir>/tests/jest/environment.mjs',
+    testEnvironment: '<rootDir>/tests/support/jest/environment.mjs',
     extensionsToTreatAsEsm: ['.ts'],
-    resolver: '<rootDir>/tests/jest/resolver.cjs',
-    transform: { '\\.ts$': '<rootDir>/tests/jest/transform.mjs' },
+    resolver: '<rootDir>/tests/support/jest/resolver.cjs',
+    transform: { '\\.ts$': '<rootDir>/tests/support/jest/transform.mjs' },
     coveragePathIgnorePatterns: [
       '/node_modules/',
       '<rootDir>/(bootstrap|tests|dist|generated)/',
@@ -46,10 +46,10 @@ export default {
     ],
     // Of this checkout alone.
     cacheDirectory: '<rootDir>/node_modules/.cache/jest',
-    globalSetup: `<rootDir>/dist/tests/run/${setUp}`,
-    ...(tearDown && { globalTeardown: `<rootDir>/dist/tests/run/${tearDown}` }),
-    runner: '<rootDir>/tests/jest/lanes-runner.mjs',
+    globalSetup: `<rootDir>/dist/tests/support/run/${setUp}`,
+    ...(tearDown && { globalTeardown: `<rootDir>/dist/tests/support/run/${tearDown}` }),
+    runner: '<rootDir>/tests/support/jest/lanes-runner.mjs',
   })),
-  testSequencer: '<rootDir>/tests/jest/sequencer.mjs',
-  reporters: ['default', '<rootDir>/dist/tests/jest/closing-line.js'],
+  testSequencer: '<rootDir>/tests/support/jest/sequencer.mjs',
+  reporters: ['default', '<rootDir>/dist/tests/support/jest/closing-line.js'],
 };

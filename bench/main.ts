@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { jsonOption } from '#cli/options.js';
-import { runProgram } from '../tests/run-program.js';
+import { runProgram } from '../tests/support/run-program.js';
 import { addBenches } from './commands.js';
 import { addDocs } from './report/results-page.js';
 

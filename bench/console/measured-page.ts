@@ -1,7 +1,7 @@
 import path from 'node:path';
 import type { Browser, CDPSession, Page } from 'playwright-core';
 
-const script = path.join(import.meta.dirname, '../../tests/console/in-page/measure-page.js');
+const script = path.join(import.meta.dirname, '../../tests/system/console/in-page/measure-page.js');
 
 export interface PageCounters {
   readonly firstProcessAtMs: number;

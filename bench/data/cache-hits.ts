@@ -5,8 +5,12 @@ import { startPosition } from '#database/postgres/position.js';
 import { Histogram } from '#protocols/histogram.js';
 import type { Product } from '#services/inventory/domain/products.js';
 import { newProductCache } from '#services/inventory/adapters/product-cache.js';
-import { anything, newCachingProcess, type ProcessForTest } from '../../tests/integration/cache-for-test.js';
-import { newRedisForTest, type RedisForTest } from '../../tests/integration/redis-for-test.js';
+import {
+  anything,
+  newCachingProcess,
+  type ProcessForTest,
+} from '../../tests/system/integration/cache-for-test.js';
+import { newRedisForTest, type RedisForTest } from '../../tests/system/integration/redis-for-test.js';
 import type { CacheRound } from './data-result.js';
 
 const product: Product = {

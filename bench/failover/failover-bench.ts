@@ -1,10 +1,10 @@
 import type { Progress } from '#bootstrap/shared/progress.mjs';
 import type { Cluster } from '#client/database-client.js';
 import { findServer } from '#launcher/system/find-server.js';
-import { waitUntil } from '../../tests/e2e/wait-until.js';
-import { CommandLineShop } from '../../tests/standard-engines/command-line-shop.js';
-import { loseNothingDuring } from '../../tests/standard-engines/lose-nothing.js';
-import { StandardEngines, stopAfter } from '../../tests/standard-engines/standard-engines.js';
+import { waitUntil } from '../../tests/system/e2e/wait-until.js';
+import { CommandLineShop } from '../../tests/all/engines/command-line-shop.js';
+import { loseNothingDuring } from '../../tests/all/engines/lose-nothing.js';
+import { StandardEngines, stopAfter } from '../../tests/all/engines/standard-engines.js';
 import { describeMachine, type Machine } from '../report/machine.js';
 
 export interface FailoverResult {

@@ -9,7 +9,7 @@ import { waitFor } from '#client/wait-for.js';
 import { answersOk } from '#launcher/system/readiness.js';
 import { findLiveRun, type RunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
-import { copyRepository } from '../../tests/run/copy-repository.js';
+import { copyRepository } from '../../tests/support/run/copy-repository.js';
 import { describeMachine } from '../report/machine.js';
 import { BenchShop, removeShopWhenOrphaned } from '../shop/bench-shop.js';
 import { buildVersions, type Comparison, type Version } from './versions.js';

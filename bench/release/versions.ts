@@ -1,6 +1,6 @@
 import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { repositoryRoot } from '#launcher/repository.js';
-import { buildFormerRelease } from '../../tests/cluster/former-release.js';
+import { buildFormerRelease } from '../../tests/all/cluster/former-release.js';
 import type { Machine } from '../report/machine.js';
 
 /** An earlier release, and this checkout. */

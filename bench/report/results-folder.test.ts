@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { newTempFolder } from '../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../tests/support/run/temp-folder.js';
 import { adoptNewResults, readResult, saveResult } from './results-folder.js';
 
 test('a new result replaces the published result only when it is adopted', () => {

@@ -13,7 +13,7 @@ import { findFreePorts } from '#launcher/system/ports.js';
 import { findLiveRun, type RunningProcess } from '#launcher/state/run-record.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import type { Mapping } from '#launcher/plan/values/mapping.js';
-import { stopWhenOrphaned } from '../../tests/containers/engine.js';
+import { stopWhenOrphaned } from '../../tests/all/containers/engine.js';
 
 const verdictSchema = z.object({
   ok: z.boolean(),

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { hashFiles, readStamp, root } from '../shared/folders.mjs';
 import { runCommand } from '../shared/run-command.mjs';
 
-const FOLDER = 'tests/chart/tools';
+const FOLDER = 'tests/system/chart/tools';
 const STAMP = `${FOLDER}/node_modules/.stamp`;
 
 /**

@@ -67,7 +67,7 @@ async function release(values) {
   const progress = newProgress();
   await setUp(progress);
   await ensureChartTools(progress);
-  const { findHelm } = await import('../../dist/tests/chart/tools.js');
+  const { findHelm } = await import('../../dist/tests/system/chart/tools.js');
   const target = join(root, 'dist/release');
   rmSync(target, { recursive: true, force: true });
   mkdirSync(target, { recursive: true });

@@ -1,4 +1,4 @@
 // `npm run simulate`: runs the simulated shop.
 import { runTool } from '../shared/run-tool.mjs';
 
-await runTool('tests/simulation/command/main.js', { usesParts: () => false });
+await runTool('tests/system/simulation/command/main.js', { usesParts: () => false });

@@ -1,4 +1,4 @@
 // `npm run test:cluster`: the chart on a cluster of its own, or on one of kubectl's contexts.
 import { runTool } from '../shared/run-tool.mjs';
 
-await runTool('tests/cluster/main.js', { usesParts: () => false });
+await runTool('tests/all/cluster/main.js', { usesParts: () => false });

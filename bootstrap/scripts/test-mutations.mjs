@@ -4,4 +4,4 @@ import { newProgress } from '../shared/progress.mjs';
 import { runTool } from '../shared/run-tool.mjs';
 
 await ensureChartTools(newProgress());
-await runTool('tests/mutations/shop/main.js', { usesParts: () => true });
+await runTool('tests/system/mutations/shop/main.js', { usesParts: () => true });

@@ -25,14 +25,14 @@ export async function setUpTests({ usesParts = true } = {}) {
 
 /** Jest's options that select the suites of these npm scripts. */
 export async function selectSuites(...scripts) {
-  const { projects } = await import('../../tests/jest/projects.mjs');
+  const { projects } = await import('../../tests/support/jest/projects.mjs');
   return projects
     .filter(({ script }) => scripts.includes(script))
     .map(({ name }) => `--selectProjects=${name}`);
 }
 
 /** Jest's options for a line for each group of suites, and the failures at the end. */
-export const quietReport = ['--reporters=<rootDir>/dist/tests/jest/quiet-report.js'];
+export const quietReport = ['--reporters=<rootDir>/dist/tests/support/jest/quiet-report.js'];
 
 /** Runs Jest in this terminal. Resolves to the exit code. */
 export async function runJest(args) {

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { readTextFile } from './text-file.js';
-import { newTempFolder } from '../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../tests/support/run/temp-folder.js';
 
 describe('a text file', () => {
   const folder = newTempFolder();

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 
 import { pressureFolder } from './limits.js';
 import { PressureFiles } from './pressure-files.js';
-import { newTempFolder } from '../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../tests/support/run/temp-folder.js';
 
 const prefix = newTempFolder();
 

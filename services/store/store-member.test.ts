@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { StoreForTest } from '../../tests/integration/store-for-test.js';
+import { StoreForTest } from '../../tests/system/integration/store-for-test.js';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-/** Without etcd's tools; tests/integration/on-demand/store-beside-etcd.test.ts compares all answers with etcd's. */
+/** Without etcd's tools; tests/system/integration/on-demand/store-beside-etcd.test.ts compares all answers with etcd's. */
 describe('a member of the store', () => {
   const store = new StoreForTest();
   beforeAll(() => store.start({ maxBytes: 200_000 }));

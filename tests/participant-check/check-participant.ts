@@ -5,12 +5,12 @@ import { branchOf, type Branch } from '#transactions/branches/branch.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import type { BranchHandler } from '#transactions/participant/branch-handler.js';
 import type { ParticipantPhase } from '#transactions/participant/branch-message.js';
-import { ask, newBareParticipantForTest } from '../integration/participant-for-test.js';
+import { ask, newBareParticipantForTest } from '../system/integration/participant-for-test.js';
 import {
   migrateParticipant,
   newMetricsForTest,
   newOwnPostgresForTest,
-} from '../integration/postgres-for-test.js';
+} from '../system/integration/postgres-for-test.js';
 import { inLockstep } from './lockstep.js';
 import { expectedOf, sequences, type BranchState, type Step } from './sequences.js';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from '@jest/globals';
 import { Help, type Command } from 'commander';
-import { expectGenerated } from '../../tests/run/expect-generated.js';
+import { expectGenerated } from '../../tests/support/run/expect-generated.js';
 import { newProgram } from './main.js';
 import { repositoryRoot } from '#launcher/repository.js';
 

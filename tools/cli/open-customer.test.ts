@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { Problem } from '#contract/errors/problem.js';
 import { openStateFolder, writeJson } from '#launcher/state/state-folder.js';
-import { newTempFolder } from '../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../tests/support/run/temp-folder.js';
 import { FoundShop } from './find-shop.js';
 import { openCustomer } from './open-customer.js';
 

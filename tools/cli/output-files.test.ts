@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { prepareOutputFiles } from './output-files.js';
-import { newTempFolder } from '../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../tests/support/run/temp-folder.js';
 
 const folder = newTempFolder();
 const earlier = join(folder, 'earlier.csv');

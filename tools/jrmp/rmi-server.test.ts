@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { waitUntil } from '../../tests/e2e/wait-until.js';
+import { waitUntil } from '../../tests/system/e2e/wait-until.js';
 import { toPlain } from './plain-value.js';
 import { fromJavaClient } from './recorded-messages-for-test.js';
 import { stubOf } from './remote-reference.js';

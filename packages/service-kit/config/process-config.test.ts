@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { readProcessConfig } from './process-config.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 describe('the configuration of a process', () => {
   const folder = newTempFolder();

@@ -3,7 +3,7 @@ import { DiskQueue } from './disk-queue.js';
 
 afterEach(() => void jest.useRealTimers());
 
-// tests/scenarios/raft/hung-disk.txt shows that a Raft leader hands over its leadership as soon as the queue reports a
+// tests/npm-test/scenarios/raft/hung-disk.txt shows that a Raft leader hands over its leadership as soon as the queue reports a
 // hanging write.
 it('reports a hanging write after one election timeout, and stops reporting when the write ends', async () => {
   jest.useFakeTimers();

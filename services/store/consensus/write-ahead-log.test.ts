@@ -3,7 +3,7 @@ import path from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { CorruptFile } from './log-frames.js';
 import { WriteAheadLog, type RecoveredLog } from './write-ahead-log.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 describe('the log on disk', () => {
   let folder = '';

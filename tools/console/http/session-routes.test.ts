@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { codeSchema } from '#contract/console/session.js';
-import { rawCall } from '../../../tests/e2e/raw-call.js';
+import { rawCall } from '../../../tests/system/e2e/raw-call.js';
 import { adminTokenForTest, newConsoleForTest, type ConsoleForTest } from '../console-for-test.js';
 
 describe('POST /api/session', () => {

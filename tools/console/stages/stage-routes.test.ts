@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { newConsoleForTest, type ConsoleForTest } from '../console-for-test.js';
 import { LauncherForTest } from '../launcher/launcher-for-test.js';
 import { recordLoadRun } from '../runs/load-run-for-test.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 let console: ConsoleForTest;
 afterEach(() => console.close());

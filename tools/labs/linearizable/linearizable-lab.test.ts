@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { LabHost } from '#hosts/lab-host.js';
 import { linearizableLab, type LinearizableResult } from './linearizable-lab.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 const folder = newTempFolder();
 

@@ -12,7 +12,7 @@ import { checkBeforeRestart, planRun } from './plan-run.js';
 import { recoverOptions, restartOptions, settingsToRestore } from './restore-state.js';
 import { differencesFromState } from './running-servers.js';
 import { readStageState, valuesInForce } from './stage-state.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 const schema = readSchema(chartFolder);
 const tickets = join(repositoryRoot, 'examples/tickets/values.yaml');
@@ -146,7 +146,7 @@ describe('the settings of the clusters', () => {
 describe('a record of an earlier release', () => {
   const open = (name: string) =>
     copyFileSync(
-      join(repositoryRoot, 'tests/releases/evolve-records', `${name}.json`),
+      join(repositoryRoot, 'tests/system/releases/evolve-records', `${name}.json`),
       join(dataFolderOf(state), 'evolve.json'),
     );
 

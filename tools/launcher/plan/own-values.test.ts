@@ -7,7 +7,7 @@ import { chartFolder } from '../repository.js';
 import { chooseValues, readValues, type ChosenValues, type ValuesChoice } from './topology.js';
 import { readOwnValues, type ValuesOptions } from './values/own-values.js';
 import { readSchema } from './values/schema.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 const folder = newTempFolder();
 const schema = readSchema(chartFolder);

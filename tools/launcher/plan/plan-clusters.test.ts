@@ -10,7 +10,7 @@ import { openStateFolder } from '../state/state-folder.js';
 import { chooseValues } from './topology.js';
 import { planMachines } from './values/plan-machines.js';
 import { readSchema } from './values/schema.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 const schema = readSchema(chartFolder);
 const separate = { postgres: { layout: 'separate' } };

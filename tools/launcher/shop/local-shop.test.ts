@@ -6,8 +6,8 @@ import { LocalShop, type LocalShopOptions } from './local-shop.js';
 import { portsNeeded } from '../plan/plan.js';
 import { findFreePorts } from '../system/ports.js';
 import { shopValues } from '../servers/shop-values.js';
-import { findFreePort } from '../../../tests/e2e/shop.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { findFreePort } from '../../../tests/system/e2e/shop.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 describe('the port of a console or an inspector that does not listen yet', () => {
   let folder: string;

@@ -5,7 +5,7 @@ import { OwnRun } from './own-run.js';
 import { requireRun } from '../state/require-run.js';
 import { findLostStateFolder, readRunRecord, removeRunRecord } from '../state/run-record.js';
 import { openStateFolder, type StateFolder } from '../state/state-folder.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 describe('a run whose state folder', () => {
   let folder: string;

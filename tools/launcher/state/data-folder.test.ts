@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { prepareDataFolders } from './data-folder.js';
 import { dataFolderOf, openStateFolder } from './state-folder.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 const folder = newTempFolder();
 

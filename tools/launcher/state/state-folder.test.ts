@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 
 import { claimRun, findLiveRun, ownProcessId, removeRunRecord, type RunRecord } from './run-record.js';
 import { deleteStateFolder, findStateFolder, openStateFolder } from './state-folder.js';
-import { newTempFolder } from '../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 const modeOf = (path: string): number => statSync(path).mode & 0o777;
 

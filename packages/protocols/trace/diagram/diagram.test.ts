@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { expectGenerated } from '../../../../tests/run/expect-generated.js';
+import { expectGenerated } from '../../../../tests/support/run/expect-generated.js';
 import type { ProtocolEvent } from '../protocol-event.js';
 import { drawDiagram } from './diagram.js';
 import { Story } from '../story-for-test.js';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { stories } from '#protocols/trace/stories-for-test.js';
-import { expectGenerated } from '../../../../tests/run/expect-generated.js';
+import { expectGenerated } from '../../../../tests/support/run/expect-generated.js';
 import { pictureOf } from './picture.js';
 import { tellStep } from './tell.js';
 import { chinese } from './words/sentences-zh.js';

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { CgroupQuota, findOwnCgroup } from './cgroup-quota.js';
-import { newTempFolder } from '../../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../../tests/support/run/temp-folder.js';
 
 const unified = '35 24 0:30 / /sys/fs/cgroup rw,nosuid shared:9 - cgroup2 cgroup2 rw,nsdelegate';
 const cpuset = '40 32 0:35 / /sys/fs/cgroup/cpuset rw - cgroup cgroup rw,cpuset';

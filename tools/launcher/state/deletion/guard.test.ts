@@ -4,7 +4,7 @@ import { beforeEach, expect, it } from '@jest/globals';
 import { deleteData } from '../data-folder.js';
 import { openStateFolder, recordDataFolder } from '../state-folder.js';
 import { deleteGuarded } from './guard.js';
-import { newTempFolder } from '../../../../tests/run/temp-folder.js';
+import { newTempFolder } from '../../../../tests/support/run/temp-folder.js';
 
 let root: string;
 beforeEach(() => {

@@ -1,6 +1,6 @@
 /**
  * The deletion guard: the only code of the launcher that drops a database or removes a data folder, as
- * tests/tidy/deletion-rules.ts enforces. A caller says what it wants to delete, and the guard first inspects the actual
+ * tests/lint/tidy/deletion-rules.ts enforces. A caller says what it wants to delete, and the guard first inspects the actual
  * database or folder. A state file such as `evolve.json` never replaces that inspection.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs';

@@ -1,0 +1,284 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { kubeVersionOption } from '#kube/chart-needs.js';
+import { chartFolder } from '../../system/chart/tools.js';
+import { waitUntil } from '../../system/e2e/wait-until.js';
+import { scaleUpAndDown } from './autoscaling-check.js';
+import { CalmChecks } from './calm-checks.js';
+import { skippedOnForeignNodes, type Check, type Target } from './check.js';
+import { helm, kubectl, namespace, pollLater, run, tristate } from './commands.js';
+import { buildFormerRelease, formerReleases } from './former-release.js';
+import { layoutChecks } from './layout-checks.js';
+import { loadChecks } from './load-checks.js';
+import { provideImage } from './local-cluster.js';
+import { loseRecordWhileServersAreDown } from './lost-record-check.js';
+import { useOperatorDatabase } from './operator-database.js';
+import { openCustomer, orderDuring } from './order-during.js';
+import { checkPersistence } from './persistence-check.js';
+import { allReady, ofShop, pods, replaced } from './pods.js';
+import { deletePrimary, drainPrimary, findPrimary } from './primary.js';
+import { withoutProbeKills } from './probe-kills.js';
+import { findUrl, installRelease, uninstall } from './release.js';
+import { restartUnderLightLoad } from './rolling-restart-check.js';
+import { maxFailed, watchDuring } from './watch-during.js';
+
+const deadlineMs = 300_000;
+const crash = ['--protocol', '2pc', '--fault', 'coordinator.decision.after-log=crash'];
+
+const upgrade = (chart: string, ...args: string[]): Promise<string> =>
+  helm('upgrade', 'shop', chart, '--reset-then-reuse-values', '--wait', '--timeout', '10m', ...args);
+const overlayOf = (stage: string): string[] => ['--values', path.join(chartFolder, `stages/${stage}.yaml`)];
+const rollback = (): Promise<string> => helm('rollback', 'shop', '--wait', '--timeout', '10m');
+
+/** The chart in a namespace of its own, where Pod Security `restricted` is enforced. */
+export class ChartChecks {
+  constructor(private readonly target: Target) {}
+
+  all(): [Check, ...Check[]] {
+    return [
+      ['the chart installs, and passes its tests', () => this.install()],
+      ['other namespaces reach only the front door', () => this.callFromOutside()],
+      ...loadChecks,
+      ['an order has one outcome although its coordinator crashes', () => this.crashCoordinator()],
+      ['one more instance replaces the control plane only', () => this.addInstance()],
+      ['a rollback removes the instance', () => this.underLoad(() => rollback())],
+      ['a new version of the chart replaces no pod', () => this.changeVersion()],
+      ['a stopped primary is replaced', () => this.replacePrimary()],
+      ['a killed primary is replaced', () => this.killPrimary()],
+      ['the node of the primary is drained', () => drainPrimary()],
+      ['services restart one after the other', restartUnderLightLoad],
+      ['all databases are lost', () => this.loseDatabases()],
+      ['stages 8 and 4 replace stage 10 in turn, and are rolled back', () => this.changeStages()],
+      ['new database passwords are used without a restart', () => this.changePasswords()],
+      ['all invariants hold', () => tristate('verify').then(() => undefined)],
+      ['only volumes remain of a removed release', () => uninstall()],
+      ...new CalmChecks(this.target).all(),
+      ['an order of stage 4 is carried to stages 8 and 10', () => this.evolve(), { installation: false }],
+      [
+        'a lost failover record is restored from stopped servers',
+        () => this.loseRecord(),
+        { installation: false },
+      ],
+      ...layoutChecks({
+        install: (...options) => uninstall().then(() => installRelease(chartFolder, ...options)),
+        upgrade: (...options) => upgrade(chartFolder, ...options),
+        underLoad: (work) => this.underLoad(work, maxFailed.crash),
+      }).map(([name, check]): Check => [name, check, { installation: false }]),
+      ['an autoscaler adds and removes instances', () => this.autoscale(), { installation: false }],
+      ...formerReleases.map((release): Check => [
+        `orders of ${release} survive the upgrade`,
+        () => this.upgradeRelease(release),
+        { installation: false },
+      ]),
+      [
+        'persistence: data survives deleted pods and a new installation',
+        checkPersistence,
+        { installation: false },
+      ],
+      ['a second sync of the rendered chart replaces no pod', () => this.sync(), { installation: false }],
+      [
+        'a PostgreSQL like that of CloudNativePG keeps the data',
+        () => uninstall().then(useOperatorDatabase),
+        { installation: false },
+      ],
+    ];
+  }
+
+  private install(): Promise<string> {
+    return withoutProbeKills(async () => {
+      const seconds = await installRelease(chartFolder);
+      await helm('test', 'shop');
+      return `${(await pods()).length} pods are ready after ${seconds} s`;
+    });
+  }
+
+  /** Needs a network that enforces NetworkPolicies. */
+  private async callFromOutside(): Promise<void> {
+    const script = `
+      const { connect } = require('node:net');
+      for (const address of process.argv.slice(1)) {
+        const [host, port] = address.split(':');
+        const socket = connect(port, host + '.${namespace}', () => console.log('reached ' + address + '.'));
+        socket.on('error', () => undefined).setTimeout(3000, () => socket.destroy());
+        socket.once('connect', () => socket.destroy());
+      }`;
+    const inside = [
+      'order:8080',
+      'control-plane:8080',
+      'postgres:5432',
+      'redis:6379',
+      'store:2379',
+      'console:8090',
+    ];
+    const addresses = ['shop-tristate:8080', ...inside.map((address) => `shop-tristate-${address}`)];
+    const visitor = (...args: string[]): Promise<string> => run('kubectl', '--namespace', 'default', ...args);
+    const pod = ['visitor', '--restart', 'Never', '--image', 'tristate:0.7.0'];
+    await visitor('run', ...pod, '--command', '--', 'node', '--eval', script, ...addresses);
+    try {
+      await visitor('wait', 'pod/visitor', '--for', 'jsonpath={.status.phase}=Succeeded', '--timeout', '2m');
+      const output = await visitor('logs', 'visitor');
+      assert.deepEqual(output.match(/(?<=reached )[^.]+/g), ['shop-tristate:8080']);
+    } finally {
+      await visitor('delete', 'pod', 'visitor');
+    }
+  }
+
+  private async crashCoordinator(): Promise<void> {
+    const story = await tristate('order', '--explain', ...crash);
+    assert.match(story, /☠ crash.*takes over.*CONFIRMED/s);
+    await waitUntil('the restart of the container', deadlineMs, async () => {
+      const restarts = (await pods('coordinator')).flatMap(({ status }) => status.containerStatuses);
+      return restarts.some(({ restartCount }) => restartCount > 0) || pollLater();
+    });
+  }
+
+  private async addInstance(): Promise<string> {
+    const before = await pods();
+    const figures = await this.underLoad(() => upgrade(chartFolder, '--set', 'services.order.replicas=3'));
+    assert.deepEqual(await replaced(before), ['shop-tristate-control-plane-1']);
+    return figures;
+  }
+
+  private async changeVersion(): Promise<string> {
+    const before = await pods();
+    const folder = mkdtempSync(path.join(tmpdir(), 'tristate-chart-'));
+    try {
+      await helm('package', chartFolder, '--version', '9.9.9', '--destination', folder);
+      const figures = await this.underLoad(() => upgrade(path.join(folder, 'tristate-9.9.9.tgz')));
+      assert.deepEqual(await replaced(before), []);
+      return figures;
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  }
+
+  private replacePrimary(): Promise<string> {
+    return this.underLoad(() => deletePrimary());
+  }
+
+  private killPrimary(): Promise<string> {
+    return this.underLoad(() => deletePrimary('--grace-period', '0', '--force'), maxFailed.crash);
+  }
+
+  private changePasswords(): Promise<string> {
+    const create = 'node bootstrap/tristate.mjs secrets --release shop-tristate --only database';
+    return this.underLoad(async () => {
+      await run('bash', '-c', `${create} | kubectl apply --namespace ${namespace} --filename -`);
+      const path = 'jsonpath={.data.orders\\.password}';
+      const encoded = await kubectl('get', 'secret', 'shop-tristate-database', '--output', path);
+      const password = Buffer.from(encoded, 'base64').toString();
+      for (const { metadata } of [...(await pods('order')), ...(await pods('postgres'))])
+        await waitUntil(`the password in ${metadata.name}`, deadlineMs, () =>
+          hasPassword(metadata.name, password),
+        );
+      // Its successor has no open connections.
+      await kubectl('delete', 'pod', 'shop-tristate-order-1');
+      await allReady();
+    });
+  }
+
+  private async loseDatabases(): Promise<void> {
+    await kubectl('delete', 'pod', '--selector', `${ofShop},app.kubernetes.io/component=postgres`);
+    await allReady();
+    await tristate('order');
+  }
+
+  private async changeStages(): Promise<void> {
+    for (const stage of ['08-database-split', '04-load-balancer']) {
+      await upgrade(chartFolder, ...overlayOf(stage));
+      await tristate('order');
+      await rollback();
+      await tristate('order');
+    }
+  }
+
+  /** In a release of its own, since the later stages must have no data yet. */
+  private async evolve(): Promise<string> {
+    await uninstall();
+    await installRelease(chartFolder, ...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
+    const customer = await openCustomer(await findUrl());
+    const figures: string[] = [];
+    for (const stage of ['08-database-split', '10-services']) {
+      const stop = await orderDuring(customer, () => upgrade(chartFolder, ...overlayOf(stage)));
+      await customer.requireCorrectBooks();
+      await tristate('verify');
+      figures.push(`to ${stage}, ${stop}`);
+    }
+    await uninstall();
+    return figures.join('; ');
+  }
+
+  /** At a stage without a store, which would keep the record. */
+  private async loseRecord(): Promise<void> {
+    await uninstall();
+    await installRelease(chartFolder, ...overlayOf('05-read-write-split'));
+    const customer = await openCustomer(await findUrl());
+    // The promotion begins a later epoch than that of a new record.
+    await orderDuring(customer, () => deletePrimary());
+    await loseRecordWhileServersAreDown();
+    await orderDuring(customer, () => findPrimary());
+    await customer.requireCorrectBooks();
+    await tristate('verify');
+  }
+
+  private async autoscale(): Promise<string> {
+    await uninstall();
+    await installRelease(chartFolder, '--set', 'autoscaling.enabled=true');
+    return this.underLoad(scaleUpAndDown);
+  }
+
+  private async upgradeRelease(release: string): Promise<string> {
+    const { kindCluster } = this.target;
+    if (kindCluster === undefined) return skippedOnForeignNodes;
+    await uninstall();
+    const checkout = buildFormerRelease(release);
+    await provideImage(kindCluster, `tristate:${release}`, checkout);
+    const formerChart = path.join(checkout, 'charts/tristate');
+    // The nodes have only the current image of nginx.
+    const images = `image.tag=${release},images.nginx=nginx:1.30`;
+    await installRelease(formerChart, '--set-string', images);
+    const customer = await openCustomer(await findUrl());
+    const stop = await orderDuring(customer, () =>
+      upgrade(chartFolder, '--set', 'image.tag=').then(allReady),
+    );
+    assert.doesNotMatch(await kubectl('get', 'pods', '--output', 'jsonpath={..image}'), new RegExp(release));
+    await customer.requireCorrectBooks();
+    await tristate('verify');
+    return stop;
+  }
+
+  /** As Argo CD does, with the Secrets and values of docs/kubernetes.md. */
+  private async sync(): Promise<void> {
+    await uninstall();
+    const secrets = 'node bootstrap/tristate.mjs secrets --release shop';
+    await run('bash', '-c', `${secrets} | kubectl create --namespace ${namespace} --filename -`);
+    const values = '--set secrets.existingKeys=shop-keys,secrets.existingDatabase=shop-database';
+    const template = `helm template shop ${chartFolder} --namespace ${namespace} --skip-tests ${kubeVersionOption} ${values}`;
+    const pipe = (verb: string): Promise<string> =>
+      run(
+        'bash',
+        '-c',
+        `set -o pipefail; ${template} | kubectl ${verb} --namespace ${namespace} --filename -`,
+      );
+    await pipe('apply');
+    await allReady();
+    const before = await pods();
+    await pipe('apply');
+    await allReady();
+    assert.deepEqual(await replaced(before), []);
+    await tristate('order');
+    await pipe('delete');
+  }
+
+  private underLoad(work: () => Promise<unknown>, maxFailedShare = maxFailed.planned): Promise<string> {
+    return watchDuring(work, maxFailedShare);
+  }
+}
+
+/** Kubernetes needs up to two minutes to bring a changed Secret to a pod. */
+async function hasPassword(pod: string, password: string): Promise<true | undefined> {
+  const search = ['grep', '--recursive', '--quiet', password, '/run/tristate/database'];
+  return kubectl('exec', pod, '--', ...search).then(() => true, pollLater);
+}

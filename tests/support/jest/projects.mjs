@@ -1,0 +1,86 @@
+/**
+ * A suite's folder decides how it runs: by which npm `script`, in which `lane` of lanes-runner.mjs, and after which
+ * `setUp` of tests/support/run/. `specFolders` has the suites with the names of Nest's generator, such as `*.spec.ts`.
+ */
+export const projects = [
+  {
+    name: 'units',
+    script: 'test',
+    lane: 'pair',
+    folders: [
+      'packages',
+      'services',
+      'tools',
+      'bench',
+      'tests/support/customer',
+      'tests/support/jest',
+      'tests/npm-test/scenarios',
+    ],
+    specFolders: ['packages', 'services', 'tools', 'bench', 'examples', 'tests'],
+  },
+  {
+    name: 'engine',
+    script: 'test',
+    lane: 'pair',
+    folders: ['tests/npm-test/engine'],
+    setUp: 'start-postgres.js',
+    tearDown: 'stop-postgres.js',
+  },
+  { name: 'smoke', script: 'test', lane: 'last', folders: ['tests/npm-test/smoke'] },
+  {
+    name: 'database',
+    script: 'test:system',
+    lane: 'pair',
+    folders: ['tests/system/database'],
+    setUp: 'start-postgres.js',
+    tearDown: 'stop-postgres.js',
+  },
+  {
+    name: 'processes',
+    script: 'test:system',
+    lane: 'pair',
+    folders: ['tests/system/processes', 'tests/support/test-all', 'examples'],
+  },
+  {
+    name: 'shops',
+    script: 'test:system',
+    lane: 'shops',
+    folders: ['tests/system/e2e'],
+    setUp: 'install-browser.js',
+  },
+  {
+    name: 'servers',
+    script: 'test:system',
+    lane: 'servers',
+    folders: ['tests/system/crash', 'tests/system/integration', 'tests/system/other-machines'],
+  },
+  {
+    name: 'chart',
+    script: 'test:system',
+    lane: 'background',
+    folders: ['tests/system/chart'],
+    setUp: 'install-helm.js',
+  },
+  {
+    name: 'checks',
+    script: 'test:system',
+    lane: 'background',
+    folders: [
+      'tests/system/simulation',
+      'tests/system/mutations',
+      'tests/system/releases',
+      'tests/system/bad-releases',
+    ],
+  },
+  { name: 'load', script: 'test:system', lane: 'last', folders: ['tests/system/load'] },
+  // These suites run last, with no other suite in parallel. They send twelve 2PC orders for one product at once, and on
+  // a busy CPU some of these orders would miss the coordinator's vote timeout.
+  {
+    name: 'stage-10',
+    script: 'test:system',
+    lane: 'last',
+    folders: ['tests/system/stage-10'],
+    setUp: 'install-browser.js',
+  },
+  { name: 'lint', script: 'lint', lane: 'pair', folders: ['tests/lint/tidy', 'tests/lint/docs'] },
+];

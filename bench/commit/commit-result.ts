@@ -8,7 +8,7 @@ export const commitCases = ['saga', 'tcc', '2pc', '3pc'] as const;
 export type CommitCase = (typeof commitCases)[number];
 
 /**
- * Minimum of each protocol for an order with three branches, explained in docs/design/protocols/README.md. `flushes`
+ * Minimum of each protocol for an order with three branches, explained in docs/how-it-works/protocols/README.md. `flushes`
  * are the forced writes of coordinator and participants, and the initial write of the order service.
  */
 export const minCosts: Record<CommitCase, { readonly messages: number; readonly flushes: number }> = {

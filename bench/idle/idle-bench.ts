@@ -26,7 +26,7 @@ interface Measured {
 
 const clients = 256;
 
-/** Measures the CPU time and memory of an idle shop, and returns the formatted section for docs/results.md. */
+/** Measures the CPU time and memory of an idle shop, and returns the formatted section for docs/reference/results.md. */
 export async function benchIdle(options: IdleOptions, progress: Progress): Promise<Required<Section>> {
   if (process.platform !== 'linux') throw new Failure('This benchmark reads /proc, and so needs Linux.');
   const { seconds, warmUp, load } = options;

@@ -16,7 +16,7 @@ export function dbosTable(result: DbosBenchResult): Table {
       'The same order as a durable workflow of DBOS, with the same SQL on the same PostgreSQL server, over HTTP. ' +
       `DBOS runs in ${processes} processes with two pools of ${poolSize} connections each, and does not batch. ` +
       `Each ratio is taken within a round. ${describeRounds(cases[0]?.rounds.length ?? 0, result)} ` +
-      '[The method](design/benchmarks.md#saga-beside-dbos) says where the comparison favours either side.',
+      '[The method](../../bench/README.md#saga-beside-dbos) says where the comparison favours either side.',
     ...gridOf([...cases, ...unbatchedCases], {
       clients: (one) => `${one.clients}${unbatchedCases.includes(one) ? ', no batching' : ''}`,
       'DBOS orders/s': (one) => ofDbos(one, 'ordersPerSecond').toFixed(0),

@@ -3,7 +3,7 @@ import type { Section } from './section.js';
 /** Returns the leading number of a table cell. @param row the first cells of its row, joined by ` | ` */
 type ReadFigure = (title: string, row: string, column: string) => string;
 
-/** Returns the sentences with which docs/results.md begins. Each measured number is read from a table of that page. */
+/** Returns the sentences with which docs/reference/results.md begins. Each measured number is read from a table of that page. */
 export function renderHeadlines(sections: readonly Section[]): string[] {
   const figure: ReadFigure = (title, row, column) => {
     const { columns = [], rows = [] } = sections.find((section) => section.title === title)?.measured ?? {};

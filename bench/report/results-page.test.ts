@@ -72,6 +72,6 @@ test('the page names no commit', () => {
   expect(renderPublishedPage().match(/\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,8}\b/g)).toBeNull();
 });
 
-test('docs/results.md shows what bench/results contains; `npm run bench -- docs` rewrites it', () => {
+test('docs/reference/results.md shows what bench/results contains; `npm run bench -- docs` rewrites it', () => {
   expect(readFileSync(resultsPage, 'utf8')).toBe(renderPublishedPage());
 });

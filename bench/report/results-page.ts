@@ -20,12 +20,14 @@ import { originOf, type Section, type Table } from './section.js';
 import { comparisonsFile, renderComparisons, stepSection } from './step-report.js';
 import { transportTable } from './transport-report.js';
 
-export const resultsPage = join(repositoryRoot, 'docs/results.md');
+export const resultsPage = join(repositoryRoot, 'docs/reference/results.md');
 
 export function addDocs(program: Command): void {
   program
     .command('docs')
-    .description('write the latest results into docs/results.md, and the comparisons into the talks')
+    .description(
+      'write the latest results into docs/reference/results.md, and the comparisons into the talks',
+    )
     .action(() => {
       for (const name of adoptNewResults()) process.stdout.write(`Updated bench/results/${name}\n`);
       writeFileSync(resultsPage, renderPublishedPage());
@@ -108,10 +110,10 @@ const howToRead = `The load generator always shared the two cores with the shop,
 figures within a table, and not between tables or with other machines. For the speed of the default shop, read [Orders](#orders).
 Other tables set CPU quotas or turn batching off to show one effect, so their rates differ. Read their ratios instead.
 
-[Benchmarks](design/benchmarks.md) explains the methods, and lists further benchmarks that you can run. [Comparing results](comparing.md) says when a
+[Benchmarks](../../bench/README.md) explains the methods, and lists further benchmarks that you can run. [Comparing results](comparing.md) says when a
 difference counts. The files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
 
-/** Returns the text of docs/results.md. */
+/** Returns the text of docs/reference/results.md. */
 export function renderPublishedPage(): string {
   const sections = readSections();
   return renderResultsPage(sections, renderHeadlines(sections));

@@ -1,7 +1,7 @@
 import { median } from '#load/median.js';
 import type { Machine } from './machine.js';
 
-/** One subject of docs/results.md. */
+/** One subject of docs/reference/results.md. */
 export interface Section {
   readonly title: string;
   /** Absent if the repository has no command for the measurement. */

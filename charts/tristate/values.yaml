@@ -18,14 +18,14 @@ stage:
     Every order depends on the coordinator, and waits while its standby takes over. There are more processes
     to operate than at any other stage.
 
-# Processes of the shop. Each entry is the only declaration of its service: docs/add-a-service.md adds one.
+# Processes of the shop. Each entry is the only declaration of its service: docs/guide/add-a-service.md adds one.
 #   replicas          number of instances
 #   database          name of its database and of its role
 #   databasePoolSize  connections of each instance
 #   routes            paths that nginx passes to it, each with all paths below it. With $ at the end: only that path
 #   calls             services whose API it may call; `coordinator` lets it start transactions
 #   participant       true: it executes branches of transactions, has failpoints, and `verify` checks it
-# order, inventory, account and a service of your own can run another version (docs/design/releases.md):
+# order, inventory, account and a service of your own can run another version (docs/how-it-works/releases.md):
 #   program           folder with its main.ts, in services/ or examples/; or the path of a JavaScript file
 #   image             its image in a cluster, if that of the shop does not contain the program
 #   canary            a second version beside it: {program, image, replicas: 1, percent: 10}
@@ -79,7 +79,7 @@ services:
     database: shop
     databasePoolSize: 16
 
-# Calls between the services: grpc, rpc (docs/design/transport.md), or rest. rest has neither a coordinator nor a control
+# Calls between the services: grpc, rpc (docs/how-it-works/transport.md), or rest. rest has neither a coordinator nor a control
 # plane: set their replicas to 0.
 transport: grpc
 
@@ -246,7 +246,7 @@ node:
   maxSemiSpaceMb: 4
 
 # CPU of the machines in the stage's picture: each instance, each PostgreSQL server, Redis and nginx. The launcher
-# enforces it on Linux, and in a cluster it becomes CPU limits (docs/machines.md).
+# enforces it on Linux, and in a cluster it becomes CPU limits (docs/guide/machines.md).
 machines:
   # Cores of each machine, such as 0.2 or 200m. 0: no limit.
   cpu: 0

@@ -1,4 +1,4 @@
-# PostgreSQL for the shop, run by the operator CloudNativePG 1.25 or newer. docs/standard-engines.md has the commands.
+# PostgreSQL for the shop, run by the operator CloudNativePG 1.25 or newer. docs/reference/standard-engines.md has the commands.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata:

@@ -1,4 +1,4 @@
-/** The rules that depend on whether the databases of the shop share one PostgreSQL cluster (docs/design/layouts.md). */
+/** The rules that depend on whether the databases of the shop share one PostgreSQL cluster (docs/how-it-works/layouts.md). */
 export interface LayoutPolicy {
   /**
    * True if a failover with asynchronous replicas can lose this database's part of a transaction, while the other

@@ -5,7 +5,7 @@ import { helm, kubectl, namespace, run, tristate } from './commands.js';
 
 const deadlineMs = 30_000;
 
-/** Creates the Secrets from docs/standard-engines.md, and the two Secrets that the CloudNativePG operator would create. */
+/** Creates the Secrets from docs/reference/standard-engines.md, and the two Secrets that the CloudNativePG operator would create. */
 const createSecrets = `
 set -e
 folder=$(mktemp -d)

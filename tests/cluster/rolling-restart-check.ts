@@ -7,7 +7,7 @@ const capacitySchema = z.object({ rate: z.number() });
 /** The default mix of the lab. The capacity is valid only for the mix with which it was measured. */
 const scenario = ['--scenario', 'browse=55,hot-sku=35,absent-sku=8,order=2'];
 /**
- * A rolling restart must fail no request under light load (docs/design/overload.md). Which rate is light depends on the
+ * A rolling restart must fail no request under light load (docs/how-it-works/overload.md). Which rate is light depends on the
  * machine, and on a shared machine also on the time of the run. The share leaves room for a service that lacks one of its
  * two instances while the starting pod takes CPU time.
  */

@@ -37,7 +37,7 @@ const lessons = [
   },
 ];
 
-/** Runs all commands of docs/tutorials/developer.md, from the creation of the cluster to its removal. */
+/** Runs all commands of docs/guide/tutorials/developer.md, from the creation of the cluster to its removal. */
 export async function followTutorial({ tool }: Target): Promise<string> {
   if (tool === undefined) return 'skipped, because the tutorial creates a cluster of its own';
   const commands = commandsFor(tool);

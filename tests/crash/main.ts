@@ -39,7 +39,7 @@ interface CrashOptions {
 }
 
 const stage = 10;
-/** docs/results.md shows the results of the default transport. */
+/** docs/reference/results.md shows the results of the default transport. */
 const shownTransport = 'grpc';
 
 /** The command line of `npm run crash`. The exit code is 1 for a violation, 2 for wrong usage. */

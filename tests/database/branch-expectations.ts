@@ -18,7 +18,7 @@ export interface Step {
 
 type State = 'untouched' | 'prepared' | 'applied' | 'tried' | 'confirmed' | 'refused' | 'cancelled';
 
-/** Models the expected states of a branch under saga, TCC and 2PC, as docs/design/participants.md specifies them. */
+/** Models the expected states of a branch under saga, TCC and 2PC, as docs/how-it-works/participants.md specifies them. */
 export class FencedBranch implements ExpectedBranch {
   private state: State = 'untouched';
 

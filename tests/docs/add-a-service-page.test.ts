@@ -5,10 +5,10 @@ import { listFiles, root } from '#bootstrap/folders.mjs';
 import { expectGenerated } from '../run/expect-generated.js';
 
 /** A link to a file of the example, and the block of code after it. */
-const listing = /^(\[[^\]]+\]\(\.\.\/(examples\/[^)]+)\)\n\n```\w+\n)[^]*?^```$/gm;
+const listing = /^(\[[^\]]+\]\(\.\.\/\.\.\/(examples\/[^)]+)\)\n\n```\w+\n)[^]*?^```$/gm;
 
-describe('docs/add-a-service.md', () => {
-  const page = path.join(root, 'docs/add-a-service.md');
+describe('docs/guide/add-a-service.md', () => {
+  const page = path.join(root, 'docs/guide/add-a-service.md');
 
   // UPDATE=1 copies the files into the page.
   it('shows the main files of the example as they are', () => {
@@ -23,12 +23,14 @@ describe('docs/add-a-service.md', () => {
 
   it('links to every file of the example', () => {
     const text = readFileSync(page, 'utf8');
-    expect(listFiles('examples/shipping', '').filter((file) => !text.includes(`](../${file})`))).toEqual([]);
+    expect(listFiles('examples/shipping', '').filter((file) => !text.includes(`](../../${file})`))).toEqual(
+      [],
+    );
   });
 });
 
-it('docs/design/coordinator.md quotes the controller of examples/tickets as it is', () => {
+it('docs/how-it-works/coordinator.md quotes the controller of examples/tickets as it is', () => {
   const read = (file) => readFileSync(path.join(root, file), 'utf8').replaceAll(/^ +/gm, '');
-  const [, excerpt] = /```ts\n([^]*?)```/.exec(read('docs/design/coordinator.md'));
+  const [, excerpt] = /```ts\n([^]*?)```/.exec(read('docs/how-it-works/coordinator.md'));
   expect(read('examples/tickets/tickets.controller.ts')).toContain(excerpt);
 });

@@ -7,7 +7,7 @@ import { commandsOf, parseTristate } from './shell-commands.js';
 const read = (file) => readFileSync(join(repositoryRoot, file), 'utf8');
 
 describe('the command line accepts', () => {
-  const ofTopics = read('docs/topics.md').match(/npx tristate [^`]+/g);
+  const ofTopics = read('docs/guide/topics.md').match(/npx tristate [^`]+/g);
   const ofTutorials = ['architect', 'developer', 'load-tester']
     .flatMap(commandsOf)
     .filter((line) => line.startsWith('npx tristate '));

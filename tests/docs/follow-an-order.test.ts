@@ -5,13 +5,13 @@ import { root } from '#bootstrap/folders.mjs';
 import { debit } from '#services/account/adapters/account-statements.js';
 
 const read = (file) => readFileSync(join(root, file), 'utf8');
-const page = read('docs/follow-an-order.md');
+const page = read('docs/how-it-works/follow-an-order.md');
 
 /** The page may indent and wrap code differently from the source. */
 const words = (code) => code.trim().split(/\s+/).join(' ');
 
 /** An excerpt is a block of TypeScript directly after a link to its file. `// …` stands for omitted lines. */
-const excerpts = [...page.matchAll(/\]\(\.\.\/([^)]+)\)\n\n```ts\n(.*?)```/gs)].map((match) =>
+const excerpts = [...page.matchAll(/\]\(\.\.\/\.\.\/([^)]+)\)\n\n```ts\n(.*?)```/gs)].map((match) =>
   match.slice(1),
 );
 

@@ -4,10 +4,12 @@ import { expect, test } from '@jest/globals';
 import { repositoryRoot } from '#launcher/repository.js';
 import { commandsOf } from './shell-commands.js';
 
-test('docs/README.md links to each page of its folder', () => {
+test('docs/README.md links to each page of the guide and of the reference', () => {
   const folder = join(repositoryRoot, 'docs');
   const index = readFileSync(join(folder, 'README.md'), 'utf8');
-  const pages = readdirSync(folder).filter((page) => page.endsWith('.md') && page !== 'README.md');
+  const pages = ['guide', 'guide/tutorials', 'reference']
+    .flatMap((part) => readdirSync(join(folder, part)).map((page) => `${part}/${page}`))
+    .filter((page) => page.endsWith('.md'));
   expect(pages.filter((page) => !index.includes(`](${page}`))).toEqual([]);
 });
 

@@ -6,7 +6,7 @@ import { verdictOf } from '../../tools/console/page/stages/compared-steps.js';
 import { expectGenerated } from '../run/expect-generated.js';
 
 /**
- * The bold numbers of both READMEs, in their order. Each entry has the heading of a table in docs/results.md, the first
+ * The bold numbers of both READMEs, in their order. Each entry has the heading of a table in docs/reference/results.md, the first
  * cells of a row, and the title of a column. To add a figure, add an entry here, write `**0**` at its place in both
  * READMEs, and run `UPDATE=1 npm test -- readme-figures`.
  */
@@ -20,11 +20,11 @@ const figures = [
   ['Evolve', '4 → 10', 'failed requests'],
 ];
 
-const results = readFileSync(join(repositoryRoot, 'docs/results.md'), 'utf8');
+const results = readFileSync(join(repositoryRoot, 'docs/reference/results.md'), 'utf8');
 const boldNumber = /\*\*[\d.,]+\*\*/g;
 const cellsOf = (line = '') => line.split('|').map((cell) => cell.trim());
 
-/** Finds the table cell of docs/results.md that an entry of `figures` names, and returns the cell's leading number. */
+/** Finds the table cell of docs/reference/results.md that an entry of `figures` names, and returns the cell's leading number. */
 function readFigure([heading, row, column]) {
   const lines =
     results
@@ -39,7 +39,7 @@ function readFigure([heading, row, column]) {
 }
 
 test.each(['README.md', 'README.zh-CN.md'])(
-  '%s has the figures of docs/results.md; UPDATE=1 copies them',
+  '%s has the figures of docs/reference/results.md; UPDATE=1 copies them',
   (name) => {
     const file = join(repositoryRoot, name);
     const text = readFileSync(file, 'utf8');
@@ -52,7 +52,7 @@ test.each(['README.md', 'README.zh-CN.md'])(
   },
 );
 
-test('docs/results.md supports the claims that the READMEs and the Grow talk make without a figure', () => {
+test('docs/reference/results.md supports the claims that the READMEs and the Grow talk make without a figure', () => {
   const valueOf = (...cell) => Number(readFigure(cell).replaceAll(',', ''));
   const ordersOf = (shop) => valueOf('Orders', `${shop} | 64`, 'orders/s');
   // With batching, stage 10 wins much of its loss back. No text says which stage then leads: that depends on the machine.

@@ -7,7 +7,7 @@ const program = newProgram();
 
 /** The commands in the `sh` blocks of a tutorial. A here-document belongs to its command. */
 export function commandsOf(tutorial) {
-  const page = readFileSync(join(repositoryRoot, 'docs/tutorials', `${tutorial}.md`), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/guide/tutorials', `${tutorial}.md`), 'utf8');
   return [...page.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block]) =>
     block.match(/^.*<<'EOF'\n[^]*?^EOF$|^.+$/gm),
   );

@@ -11,7 +11,7 @@ export interface Expected {
 }
 
 /**
- * The state transitions of a branch, as docs/design/participants.md specifies them. Maps a phase and the current state
+ * The state transitions of a branch, as docs/how-it-works/participants.md specifies them. Maps a phase and the current state
  * to the next state, or to an error response. In a state that is not listed for a phase, the branch stays unchanged and
  * the response is `done`.
  */

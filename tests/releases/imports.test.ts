@@ -19,7 +19,7 @@ import {
 } from './read-imports.js';
 import { releases } from './read-surface.js';
 
-/** 0.4.0, 0.5.0 and 0.6.0, of which every module is public. Later releases offer only what docs/imports.md lists. */
+/** 0.4.0, 0.5.0 and 0.6.0, of which every module is public. Later releases offer only what docs/reference/imports.md lists. */
 const fullyPublic = ['0342a919', '97919d07', '0884aa92'];
 const commits = releases.slice(releases.indexOf('0342a919'));
 
@@ -54,7 +54,7 @@ it('finds the modules that a release lists, and none of its internal modules', (
   expect(listed.has('#database/postgres/server-pool.js')).toBe(false);
 });
 
-// docs/imports.md says how to keep a former name.
+// docs/reference/imports.md says how to keep a former name.
 it('still has every released module and export', () => {
   const recorded = recordedExports(commits);
   expect(recorded.get('#service-kit/process/run-process.js')).toContain('runProcess');
@@ -97,14 +97,14 @@ it.each(['act', 'verb'])('executes and prints a simulated action with the field 
 });
 
 it('recommends only modules that exist', () => {
-  const paths = listedModules(readFileSync('docs/imports.md', 'utf8'));
+  const paths = listedModules(readFileSync('docs/reference/imports.md', 'utf8'));
   expect(paths).toContain('#service-kit/process/run-process.js');
   expect([...findSources(paths).keys()]).toEqual(paths);
 });
 
 it('recommends the module of each class that the guide offers for injection', () => {
-  const [offer] = /You can inject .*/.exec(readFileSync('docs/add-a-service.md', 'utf8'));
-  const paths = readFileSync('docs/imports.md', 'utf8').match(/#[\w/-]+\.js/g);
+  const [offer] = /You can inject .*/.exec(readFileSync('docs/guide/add-a-service.md', 'utf8'));
+  const paths = readFileSync('docs/reference/imports.md', 'utf8').match(/#[\w/-]+\.js/g);
   const texts = [...findSources(paths).values()].map((source) => readFileSync(source, 'utf8')).join('');
   const classes = offer.match(/(?<=`)[A-Z]\w+(?=`)/g);
   expect(

@@ -50,16 +50,18 @@ export function readReleasedExports(commit: string): Exports {
   );
 }
 
-/** Returns the import paths in the table of `page`, which is the text of docs/imports.md. */
+/** Returns the import paths in the table of `page`, which is the text of docs/reference/imports.md. */
 export function listedModules(page: string): string[] {
   return page.split('\n').flatMap((line) => (line.startsWith('|') && line.match(/#[\w/-]+\.js/g)) || []);
 }
 
-/** Reads the exports of only the modules that the release's own docs/imports.md lists. */
+/** Reads the exports of only the modules that the release's own docs/reference/imports.md lists. */
 export function readListedExports(commit: string): Exports {
-  const listed = listedModules(
-    execFileSync('git', ['show', `${commit}:docs/imports.md`], { encoding: 'utf8' }),
-  );
+  // Up to 0.7.0, the page was directly in docs/.
+  const page = execFileSync('git', ['ls-tree', '-r', '--name-only', commit, 'docs'], { encoding: 'utf8' })
+    .split('\n')
+    .find((path) => path.endsWith('/imports.md'));
+  const listed = listedModules(execFileSync('git', ['show', `${commit}:${page}`], { encoding: 'utf8' }));
   return new Map([...readReleasedExports(commit)].filter(([path]) => listed.includes(path)));
 }
 

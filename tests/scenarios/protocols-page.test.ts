@@ -5,11 +5,11 @@ import { commitProtocols, type CommitProtocolName } from '#protocols/commit/cata
 import { countCosts, type ProtocolCosts } from './protocol-costs.js';
 
 /**
- * Compares the table in docs/design/protocols/README.md with the counted cost of each protocol, so that the page
+ * Compares the table in docs/how-it-works/protocols/README.md with the counted cost of each protocol, so that the page
  * stays correct.
  */
 const page = readFileSync(
-  path.resolve(import.meta.dirname, '../../../docs/design/protocols/README.md'),
+  path.resolve(import.meta.dirname, '../../../docs/how-it-works/protocols/README.md'),
   'utf8',
 );
 const names = Object.keys(commitProtocols) as CommitProtocolName[];

@@ -16,7 +16,7 @@ const host = '127.0.0.1';
 const participants = ['account', 'inventory'];
 const roles = [...participants, 'orders', 'coordinator'];
 
-/** etcd, Patroni with HAProxy, and Redis with Sentinel on this machine, set up as docs/standard-engines.md says. */
+/** etcd, Patroni with HAProxy, and Redis with Sentinel on this machine, set up as docs/reference/standard-engines.md says. */
 export class StandardEngines {
   /** Has the log of each program. */
   readonly folder = mkdtempSync(path.join(tmpdir(), 'tristate-engines-'));

@@ -37,12 +37,12 @@ describe('README.md and README.zh-CN.md', () => {
   });
 });
 
-describe('docs/topics.md and docs/topics.zh-CN.md', () => {
+describe('docs/guide/topics.md and docs/guide/topics.zh-CN.md', () => {
   const topics = (text: string): string[][] =>
     [...text.matchAll(/^\| \[.*\]\((.+?)\) \|.*\| (● )?`(.+)` \|$/gm)].map((row) => row.slice(1));
 
   it('have the same pages and commands, in the same order', () => {
-    expect(topics(read('docs/topics.md')).length).toBeGreaterThan(20);
-    expect(topics(read('docs/topics.zh-CN.md'))).toEqual(topics(read('docs/topics.md')));
+    expect(topics(read('docs/guide/topics.md')).length).toBeGreaterThan(20);
+    expect(topics(read('docs/guide/topics.zh-CN.md'))).toEqual(topics(read('docs/guide/topics.md')));
   });
 });

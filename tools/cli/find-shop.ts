@@ -29,7 +29,7 @@ export class FoundShop {
     if (this.knownAdminToken !== undefined) return this.knownAdminToken;
     throw new Failure(
       `This command needs the admin token of the shop at ${this.url}. Save the token in a file, and name it with ` +
-        '--admin-token-file. docs/kubernetes.md has the commands that print the token.',
+        '--admin-token-file. docs/guide/kubernetes.md has the commands that print the token.',
     );
   }
 

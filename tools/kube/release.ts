@@ -128,7 +128,7 @@ async function unknownRelease(address: string): Promise<Failure> {
   const names = all.items.map((one) => `${one.metadata.namespace}/${one.metadata.labels[instance]}`);
   const hint =
     names.length === 0
-      ? 'Install one: docs/kubernetes.md has the commands.'
+      ? 'Install one: docs/guide/kubernetes.md has the commands.'
       : `Releases in this cluster: ${names.join(', ')}.`;
   return new Failure(`The cluster has no release ${address} of Tristate. ${hint}`);
 }

@@ -37,7 +37,8 @@ export class ExternalServers {
     private readonly environment: NodeJS.ProcessEnv = process.env,
   ) {
     const objection = this.findObjection();
-    if (objection !== undefined) throw new Failure(`--external: ${objection}. See docs/standard-engines.md.`);
+    if (objection !== undefined)
+      throw new Failure(`--external: ${objection}. See docs/reference/standard-engines.md.`);
   }
 
   get hasDatabase(): boolean {

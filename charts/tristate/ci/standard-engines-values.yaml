@@ -1,5 +1,5 @@
 # PostgreSQL under Patroni, Redis under Sentinel, and etcd. The shop starts no server, no database failover and no store.
-# Replace the addresses. docs/standard-engines.md has the settings of the engines.
+# Replace the addresses. docs/reference/standard-engines.md has the settings of the engines.
 services:
   database-failover: { replicas: 0 }
 postgres:

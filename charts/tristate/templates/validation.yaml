@@ -79,7 +79,7 @@
 {{- if not .Values.secrets.existingDatabase -}}
 {{- range $role := splitList " " (include "tristate.databases" .) -}}
 {{- if not (hasKey $.Values.postgres.external.credentials $role) -}}
-{{- fail (printf "postgres.enabled is false, and the password of the role %s is unknown: set postgres.external.credentials.%s, or secrets.existingDatabase to a Secret with the key ROLE.password for each role (commands: docs/standard-engines.md)" $role $role) -}}
+{{- fail (printf "postgres.enabled is false, and the password of the role %s is unknown: set postgres.external.credentials.%s, or secrets.existingDatabase to a Secret with the key ROLE.password for each role (commands: docs/reference/standard-engines.md)" $role $role) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

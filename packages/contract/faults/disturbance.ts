@@ -38,7 +38,7 @@ export const cutFields = { forMs, from: names.min(1).optional() };
 export const partitionFields = { forMs, with: names };
 export const clockFields = { forMs, byMs: z.int().refine(isClockOffset, `must be ${clockOffsetRange}`) };
 
-/** An action of an operator or an experiment on one process. docs/faults.md describes the verbs. */
+/** An action of an operator or an experiment on one process. docs/guide/faults.md describes the verbs. */
 export const disturbanceSchema = z.discriminatedUnion('verb', [
   z.strictObject({ verb: z.literal('kill'), forMs: forMs.optional() }),
   z.strictObject({ verb: z.literal('restart') }),

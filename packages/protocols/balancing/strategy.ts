@@ -1,4 +1,4 @@
-/** Strategies of nginx; docs/design/balancing.md compares them. */
+/** Strategies of nginx; docs/how-it-works/balancing.md compares them. */
 export const frontDoorStrategies = [
   'round-robin',
   'weighted',

@@ -6,7 +6,7 @@ export const evolveMethods = ['live', 'stop-and-copy', 'unfenced'] as const;
 export type EvolveMethod = (typeof evolveMethods)[number];
 
 /**
- * docs/design/evolve.md describes each phase. `switch` records in evolve.json that the new stage has the current data.
+ * docs/how-it-works/evolve.md describes each phase. `switch` records in evolve.json that the new stage has the current data.
  * After that write, the step cannot be undone.
  */
 export const evolvePhases = [

@@ -53,7 +53,7 @@ CREATE TABLE IF NOT EXISTS set_aliases (
   at timestamptz NOT NULL DEFAULT now()
 );
 
--- A transaction is retired if its gid is below the horizon, and is not retained (docs/design/retention.md).
+-- A transaction is retired if its gid is below the horizon, and is not retained (docs/how-it-works/retention.md).
 CREATE TABLE IF NOT EXISTS retention (
   only_row boolean PRIMARY KEY DEFAULT true CHECK (only_row),
   horizon uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'

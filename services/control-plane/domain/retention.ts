@@ -20,7 +20,7 @@ const maxRevisitedPages = 10;
 /**
  * Retires the transactions that have ended in all services, so that their working records are deleted. A settled
  * transaction stays settled, so a round can be interrupted anywhere, and several processes can run rounds at once.
- * docs/design/retention.md has the argument.
+ * docs/how-it-works/retention.md has the argument.
  */
 export class Retention {
   /** The order service is last: so it retains every transaction that another service retains. */

@@ -1,7 +1,7 @@
 import { ruledOut, type Anomaly, type GuaranteedLevel } from '#protocols/consistency/guarantees.js';
 import type { Exchange } from '../history.js';
 
-/** Returns the anomalies that a read must not have, by the table of consistency levels in docs/design/consistency.md. */
+/** Returns the anomalies that a read must not have, by the table of consistency levels in docs/how-it-works/consistency.md. */
 export function ruledOutFor({ consistency = 'eventual', sentToken, path }: Exchange): readonly Anomaly[] {
   const [level, strategy] = consistency.split(';strategy=') as [GuaranteedLevel, string | undefined];
   const isOwnData = !path.startsWith('/api/products/');

@@ -10,7 +10,7 @@ import { append, type ToldDeal } from './told-deals.js';
 export const existing = 2 ** 48;
 
 /**
- * The isolation of the protocols (docs/design/protocols/README.md). These protocols show nothing of a deal that is
+ * The isolation of the protocols (docs/how-it-works/protocols/README.md). These protocols show nothing of a deal that is
  * aborted, and refuse no other deal because of it. TCC shows reserved stock as missing, and holds money invisibly. All
  * other protocols show each step until its compensation.
  */

@@ -73,6 +73,6 @@ async function findConsole({ url, launched }: FoundShop): Promise<string> {
   if (location !== null) return new URL(location, url).origin;
   throw new Failure(
     `The shop at ${url} has no public console. In Kubernetes, forward the port of the console, and log in with the ` +
-      'admin token: docs/kubernetes.md has the commands.',
+      'admin token: docs/guide/kubernetes.md has the commands.',
   );
 }

@@ -345,7 +345,7 @@ function readFault(text: string): EvolveRequest['fault'] {
   const { data } = evolveRequestSchema.shape.fault.safeParse({ point, action });
   if (data !== undefined) return data;
   throw new InvalidArgumentError(
-    `Write evolve.PHASE.before=ACTION or evolve.PHASE.after=ACTION. docs/design/evolve.md lists the phases.`,
+    `Write evolve.PHASE.before=ACTION or evolve.PHASE.after=ACTION. docs/how-it-works/evolve.md lists the phases.`,
   );
 }
 

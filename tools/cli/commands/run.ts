@@ -62,7 +62,7 @@ const exitCodes: Readonly<Record<ExperimentVerdict, number>> = { holds: 0, fails
 
 const help = `
 An experiment starts shops of its own, with new data, and leaves your shop alone. With --state, --url or --kube it uses
-that shop, and "shop:" in the file is a precondition. docs/experiments.md describes the file.
+that shop, and "shop:" in the file is a precondition. docs/guide/experiments.md describes the file.
 
 A command after -- runs once under the load, without a shell, on your running shop. The load then continues until the
 shop serves, and every new version has handled enough orders and answered each of its routes, for at most 3 minutes.

@@ -105,7 +105,7 @@ export function addUp(program: Command): void {
     .option(
       '--store <urls>',
       'etcd cluster that replaces the replicated store of stage 10, for example http://localhost:2379; separate several ' +
-        'members by commas. docs/design/store.md has the variables for a login and for TLS',
+        'members by commas. docs/how-it-works/store.md has the variables for a login and for TLS',
       readHttpUrls,
     )
     .option('--detach', 'return as soon as the shop is ready, and leave it running')
@@ -121,7 +121,7 @@ function addTopologyOptions(command: Command): Command {
   return addValuesOptions(command, 'the stage')
     .option(
       '--external',
-      'use the PostgreSQL and Redis that the values name, instead of starting them; see docs/standard-engines.md',
+      'use the PostgreSQL and Redis that the values name, instead of starting them; see docs/reference/standard-engines.md',
     )
     .option('--dry-run', 'check the values and print the result of their merge, without starting anything')
     .addOption(new Option('--values-of-starter').hideHelp());

@@ -20,7 +20,7 @@ export async function confirmShop(
 ): Promise<string | undefined> {
   const address = url && (await isAnswering(url)) ? url : undefined;
   if (url !== address)
-    progress.line(`! ${url} does not answer. See "The shop's address" in docs/kubernetes.md.`);
+    progress.line(`! ${url} does not answer. See "The shop's address" in docs/guide/kubernetes.md.`);
   await progress.step('place an order', async () =>
     confirmOrder(address ?? (await openTunnel(context)), progress.line),
   );

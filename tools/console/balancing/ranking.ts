@@ -41,7 +41,7 @@ interface Candidate {
 
 /**
  * Ranks the settings that were measured under the load and the faults of `current`. As in `tristate run`, the rule
- * compares rounds, because the requests of one round all suffer from the same noise. docs/comparing.md has examples.
+ * compares rounds, because the requests of one round all suffer from the same noise. docs/reference/comparing.md has examples.
  */
 export function rank(
   all: readonly Round[],

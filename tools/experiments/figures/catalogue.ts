@@ -106,7 +106,7 @@ const recoveryOf = ({ requests, marks = [], window }: Selection): Recovery | und
 
 const ofRequests = { source: 'requests' } as const;
 
-/** docs/experiments.md defines each figure. */
+/** docs/guide/experiments.md defines each figure. */
 export const catalogue = {
   requests: { title: 'Requests', ...ofRequests, unit: 'count', measure: ({ requests }) => requests.length },
   'success-rate': {

@@ -23,7 +23,7 @@ async function check(text: string) {
 }
 
 const validate = new Ajv({ allowUnionTypes: true }).compile(toJsonSchema());
-const manual = readFileSync(join(repositoryRoot, 'docs/experiments.md'), 'utf8');
+const manual = readFileSync(join(repositoryRoot, 'docs/guide/experiments.md'), 'utf8');
 const example = /```yaml\n(.*?)```/s.exec(manual)?.[1] ?? '';
 
 describe('a valid file', () => {

@@ -39,7 +39,9 @@ export function parseFault(text: string): ParsedFault {
     // There are too many failpoints to list them.
     const [near] = closeNames(point, failpoints);
     const hint =
-      near === undefined ? `A fault looks like ${example}; see docs/faults.md.` : `Did you mean ${near}?`;
+      near === undefined
+        ? `A fault looks like ${example}; see docs/guide/faults.md.`
+        : `Did you mean ${near}?`;
     return refuse(`There is no failpoint ${point || '(empty)'}. ${hint}`);
   }
   const allowed = actionsAt(point);

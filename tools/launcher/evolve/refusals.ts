@@ -81,7 +81,7 @@ export function refuseExternalServers({ site, current: { values } }: ShopParts):
   // PostgreSQL servers. The command must then keep all values except the Redis values, to find that data.
   const own = site.external.hasDatabase ? plain : { ...values, redis: plain.redis };
   throw new Failure(
-    'A shop with --external cannot evolve. The chart can: see docs/kubernetes.md. To evolve a shop on servers of the launcher instead:\n' +
+    'A shop with --external cannot evolve. The chart can: see docs/guide/kubernetes.md. To evolve a shop on servers of the launcher instead:\n' +
       `  ${switchCommand(site.state, { upOptions: upOptionsOf(own, site.runOptions) })}`,
   );
 }

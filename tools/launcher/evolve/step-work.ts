@@ -36,7 +36,7 @@ export interface StepOptions extends PlannedStep {
   readonly onSourcesBlocked: () => Promise<void>;
 }
 
-/** The operations that all three methods of `evolve` share. docs/design/evolve.md explains the phases. */
+/** The operations that all three methods of `evolve` share. docs/how-it-works/evolve.md explains the phases. */
 export class StepWork {
   readonly databases: ShopDatabases;
   readonly processes: Succession;

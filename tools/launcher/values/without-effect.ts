@@ -85,17 +85,17 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
   [/^store\.(user|prefix)$/, needs(({ store }) => store.external !== '', 'store.external is empty')],
   [
     /^(store\.\w+Secret|secrets\.existingStore)$/,
-    () => 'this machine has no Secrets (docs/design/store.md has variables that name files)',
+    () => 'this machine has no Secrets (docs/how-it-works/store.md has variables that name files)',
   ],
   [/^redis\.maxMemoryMb$/, needs(({ redis }) => redis.enabled, 'redis.enabled is false')],
   [externalValues, () => 'without --external the shop starts a PostgreSQL and a Redis of its own'],
   [
     /^(postgres\.external\.|redis\.caSecret$|secrets\.existing(Database|Redis)$)/,
-    () => 'this machine has no Secrets (docs/standard-engines.md has variables that name files)',
+    () => 'this machine has no Secrets (docs/reference/standard-engines.md has variables that name files)',
   ],
   [
     /^(store\.(user|prefix|caSecret|clientCertSecret)|secrets\.existingStore)$/,
-    () => 'the variables TRISTATE_STORE_* configure etcd on this machine (docs/design/store.md)',
+    () => 'the variables TRISTATE_STORE_* configure etcd on this machine (docs/how-it-works/store.md)',
   ],
   [/^machines\.(cpu|overrides)$/, none],
   [/^machines\.overrides\./, (values, path) => missingMachine(path.split('.').at(-1) ?? '', values)],

@@ -25,7 +25,7 @@ CREATE TABLE intents (
 );
 CREATE INDEX intents_pending ON intents (id) WHERE status = 'PENDING';
 
--- No new intent may have an id up to this one (docs/design/retention.md).
+-- No new intent may have an id up to this one (docs/how-it-works/retention.md).
 CREATE TABLE closed_ids (
   only_row boolean PRIMARY KEY DEFAULT true CHECK (only_row),
   last_id uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'

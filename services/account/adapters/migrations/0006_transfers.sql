@@ -22,7 +22,7 @@ CREATE TABLE account.transfers (
 );
 CREATE INDEX transfers_pending ON account.transfers (id) WHERE status = 'PENDING';
 
--- No new transfer may have an id up to this one (docs/design/retention.md).
+-- No new transfer may have an id up to this one (docs/how-it-works/retention.md).
 CREATE TABLE account.closed_ids (
   only_row boolean PRIMARY KEY DEFAULT true CHECK (only_row),
   last_id uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'

@@ -1,6 +1,6 @@
 -- Up Migration
 
--- Creates the indexes for lists and searches that are missing (docs/design/search.md). The queries give the same results without them.
+-- Creates the indexes for lists and searches that are missing (docs/how-it-works/search.md). The queries give the same results without them.
 -- No index contains the stock, so orders do not change them.
 CREATE OR REPLACE FUNCTION inventory.create_search_indexes() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN

@@ -1,4 +1,4 @@
-/** Holds reads from the cache and from replicas to the promises of docs/design/cache.md and consistency.md. */
+/** Holds reads from the cache and from replicas to the promises of docs/how-it-works/cache.md and consistency.md. */
 import { accountSchema } from '#contract/account/schemas.js';
 import { productSchema } from '#contract/inventory/products.js';
 import type { Question, Reply, Visit } from './visit.js';

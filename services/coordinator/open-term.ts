@@ -7,7 +7,8 @@ import type { Count, Durations, Level, Log } from '#transactions/runtime/observe
 import { TransactionRuntime, type BranchSender } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import type { BranchInbox } from './adapters/participant-channels.js';
-import type { CoordinatorLog, Term } from './domain/active-coordinator.js';
+import type { Term } from './domain/active-coordinator.js';
+import type { CoordinatorLog } from './domain/coordinator-log.js';
 import { InDoubt } from './domain/in-doubt.js';
 import { Repairs, type RepairSender } from './domain/repair.js';
 

@@ -4,7 +4,7 @@ import { parseDocument } from 'yaml';
 import { Failure } from '#client/failure.js';
 import { findFreePortFrom } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { loopbackProxies, minikubeMemory, type Engine } from './engine.js';
+import { loopbackProxies, minikubeMemory, type ClusterTool, type Engine } from './engine.js';
 import { qualifiedName } from './image-archive.js';
 import { linesOf, type Shell, type Words } from './shell.js';
 
@@ -15,7 +15,7 @@ const firstHostPort = 8080;
 
 /** A cluster on this machine. */
 export interface Cluster {
-  readonly tool: 'kind' | 'minikube';
+  readonly tool: ClusterTool;
   readonly name: string;
   /** Each call of kubectl and Helm names this context, so the current context never matters. */
   readonly context: string;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import type { Cluster } from './clusters.js';
 import type { Shell } from './shell.js';
+
+export type ClusterTool = 'kind' | 'minikube';
 
 /** The container engine behind the `docker` command. A fact is missing if the engine does not report it. */
 export interface Engine {
@@ -71,7 +72,7 @@ function productOf(info: z.infer<typeof infoSchema>): Engine['product'] {
 }
 
 /** Returns one sentence, with the cure, for each reason why the shop cannot run. A missing fact is no reason. */
-export function engineProblems(engine: Engine, shop: { tool: Cluster['tool']; isSmall: boolean }): string[] {
+export function engineProblems(engine: Engine, shop: { tool: ClusterTool; isSmall: boolean }): string[] {
   const { product = 'Docker', memoryMiB = minMemoryMiB.default, cpus = minCpus, osType } = engine;
   if (product === 'Podman')
     return [
@@ -99,7 +100,7 @@ export function engineProblems(engine: Engine, shop: { tool: Cluster['tool']; is
 /** Returns one sentence for each fault that only some versions of the tools have. */
 export function engineWarnings(
   engine: Engine,
-  shop: { tool: Cluster['tool']; hasNetworkPolicies: boolean },
+  shop: { tool: ClusterTool; hasNetworkPolicies: boolean },
 ): string[] {
   if (engine.product !== 'OrbStack' || shop.tool !== 'kind' || !shop.hasNetworkPolicies) return [];
   return [

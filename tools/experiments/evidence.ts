@@ -1,6 +1,6 @@
 import type { TrialReport } from '#contract/console/experiment.js';
-import { definitionOf } from './figures/catalogue.js';
-import { keyOf, type Figure } from './figures/figure.js';
+import { definitionOf, type Figure } from './figures/catalogue.js';
+import { keyOf } from './figures/figure.js';
 
 export interface Interval {
   readonly low: number;

@@ -11,8 +11,8 @@ import { hasManyErrors } from '#pictures/time-series.js';
 import { formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { divide, evidenceOf, evidenceOfRounds, hadTime, type Evidence } from './evidence.js';
 import type { Expectation, Experiment } from './file/experiment.js';
-import { definitionOf } from './figures/catalogue.js';
-import { keyOf, labelOf, type Figure } from './figures/figure.js';
+import { definitionOf, type Figure } from './figures/catalogue.js';
+import { keyOf, labelOf } from './figures/figure.js';
 
 /** Beside a user's command, an outage of this length gets a warning, unless an expectation limits it. */
 const longOutageMs = 5_000;

@@ -1,6 +1,5 @@
 import { startPosition, type Position } from '../postgres/position.js';
 import type { Members } from '../postgres/members.js';
-import { unplacedLsn } from './session-token.js';
 
 /**
  * Location of a position in the log of the current epoch: its LSN, since LSNs continue across epochs.
@@ -50,3 +49,6 @@ export class CurrentWal {
     return { epoch: this.epoch, lsn: locationOfOne > locationOfOther ? locationOfOne : locationOfOther };
   }
 }
+
+/** An unknown position in its epoch: the primary failed before it could report the position of a write. */
+export const unplacedLsn = 2n ** 64n - 1n;

@@ -3,7 +3,8 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { plainPositions } from './cluster-for-test.js';
 import { SessionPositions } from './session-positions.js';
-import { SessionTokens, unplacedLsn, type Session } from './session-token.js';
+import { SessionTokens, type Session } from './session-token.js';
+import { unplacedLsn } from './current-wal.js';
 
 const key = 'k'.repeat(64);
 const tokens = new SessionTokens(key);

@@ -13,8 +13,6 @@ export interface Session {
   readonly wroteAtMs: number;
 }
 
-/** An unknown position in its epoch: the primary failed before it could report the position of a write. */
-export const unplacedLsn = 2n ** 64n - 1n;
 
 const accountBytes = 16;
 const positionBytes = 12;
@@ -125,3 +123,5 @@ function writePosition(payload: Buffer, offset: number, { epoch, lsn }: Position
 function readPosition(payload: Buffer, offset: number): Position {
   return { epoch: payload.readUInt32BE(offset), lsn: payload.readBigUInt64BE(offset + 4) };
 }
+
+export { unplacedLsn } from './current-wal.js';

@@ -1,6 +1,5 @@
 import type { DatabaseConfig } from '../config.js';
 import type { SynchronousMode } from '#contract/choices.js';
-import type { ClusterMonitor } from './cluster-monitor.js';
 import type { LongWaits } from './long-waits.js';
 import type { MemberReplica } from './member-replica.js';
 import type { Members, PositionedRows, Replica } from './members.js';
@@ -26,7 +25,7 @@ export class SharedClusterDatabase implements PrimarySource, Members {
   private readonly replicaOf: ReadonlyMap<string, Replica>;
 
   constructor(
-    private readonly cluster: ClusterMonitor,
+    private readonly cluster: Required<PrimarySource> & Required<Members>,
     private readonly servers: ReadonlyMap<string, SharedServer>,
   ) {
     this.replicaOf = new Map([...servers].map(([name, server]) => [name, new SharedReplica(server)]));

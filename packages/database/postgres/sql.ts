@@ -1,5 +1,5 @@
 import pg from 'pg';
-import type { Members } from './members.js';
+import type { SynchronousMode } from '#contract/choices.js';
 
 export { hasSqlState, sqlState } from './sql-state.js';
 
@@ -58,7 +58,7 @@ export interface DiagnosticSql extends Sql {
 
 /** Wraps `sql` so that no result waits for a replica. Use it for diagnostics that must work while replicas are down. */
 export function forDiagnosis(
-  sql: Sql & { readonly members?: Partial<Pick<Members, 'replicas' | 'synchronous'>> },
+  sql: Sql & { readonly members?: { readonly synchronous?: SynchronousMode; replicas?(): readonly Sql[] } },
 ): DiagnosticSql {
   const run: Sql['run'] = (statement, values) =>
     sql.run({ ...statement, writersOf: acknowledgesNothing }, values);

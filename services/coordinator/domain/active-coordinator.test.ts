@@ -4,7 +4,8 @@ import { createLogger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { TransactionRuntime, type Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import { ActiveCoordinator, type CoordinatorLog, type Term } from './active-coordinator.js';
+import { ActiveCoordinator, type Term } from './active-coordinator.js';
+import type { CoordinatorLog } from './coordinator-log.js';
 import { InDoubt } from './in-doubt.js';
 
 const transaction: Transaction = {

@@ -5,7 +5,7 @@ import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { LogRecord, Phase } from '#protocols/commit/messages.js';
-import type { CoordinatorLog, LoggedTransaction } from './active-coordinator.js';
+import type { CoordinatorLog, LoggedTransaction } from './coordinator-log.js';
 import { InDoubt, presumedAbortCode } from './in-doubt.js';
 
 interface LogForTest extends CoordinatorLog {

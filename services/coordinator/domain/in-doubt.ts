@@ -5,7 +5,7 @@ import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { CommitProtocol, LogRecord, Outcome, Phase, RefusalCode } from '#protocols/commit/messages.js';
-import type { CoordinatorLog, LoggedTransaction } from './active-coordinator.js';
+import type { CoordinatorLog, LoggedTransaction } from './coordinator-log.js';
 
 /** The error code of a presumed abort, in which a transaction is aborted because the log has no decision for it. */
 export const presumedAbortCode = 'coordinator-restarted';

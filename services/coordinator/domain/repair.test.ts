@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { createLogger } from '#service-kit/logging/logger.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
-import type { LoggedTransaction } from './active-coordinator.js';
+import type { LoggedTransaction } from './coordinator-log.js';
 import { Repairs, type RepairPhase } from './repair.js';
 
 type Answer = 'done' | 'refused' | undefined;

@@ -5,7 +5,7 @@ import { sleep, systemClock, type Clock } from '#transactions/runtime/clock.js';
 import type { Log } from '#transactions/runtime/observers.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
-import type { CoordinatorLog } from './active-coordinator.js';
+import type { CoordinatorLog } from './coordinator-log.js';
 import { decisionOf } from './in-doubt.js';
 
 export type RepairResult =

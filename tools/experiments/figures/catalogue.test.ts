@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { defaultRetry } from '#load/retry-policy.js';
-import { isLowerBound, measureFigure } from './catalogue.js';
+import { isLowerBound, measureFigure, type Figure } from './catalogue.js';
 import { timeSeriesOf, failuresOf } from './time-series.js';
-import type { Figure } from './figure.js';
 import { histogramOf } from './latency-histogram.js';
 import type { Observation, Request } from './observation.js';
 

@@ -1,21 +1,11 @@
+import type { Scenario } from '#load/scenarios.js';
 import type { FigureUnit } from '#contract/console/experiment.js';
-import type { Figure, TimeWindow } from './figure.js';
+import type { Observation, Request, Selection, TimeWindow } from './observation.js';
 import { isExpected, latencyMs, meanLatencyMs, slowPercent } from './latency.js';
-import type { DatabaseWork, Observation, Request } from './observation.js';
 import { doubleCharges, isConfirmed, lostOrders } from './order-damage.js';
 import { hasGaps, isOutageCutOff, outageMs } from './outage.js';
 import { findRecovery, type Recovery } from './recovery.js';
 import { confirmationsOf, twoPrimariesMs } from './two-primaries.js';
-
-/** The requests that the qualifiers of a figure select, with all else that the trial has seen. */
-export interface Selection extends Observation {
-  readonly requests: readonly Request[];
-  readonly window: TimeWindow;
-  /** How much the shop's counters of SQL statements, reads and messages have increased during `window`. */
-  readonly work: DatabaseWork | undefined;
-  readonly of: string | undefined;
-  readonly limitMs: number | undefined;
-}
 
 /**
  * The kind of data from which a figure is computed. A figure can be restricted to a `scenario` only if its source is
@@ -322,6 +312,16 @@ export const catalogue = {
 
 export type FigureName = keyof typeof catalogue;
 export const figureNames = Object.keys(catalogue) as FigureName[];
+
+/** A figure of the catalogue, and the requests that it counts. */
+export interface Figure {
+  readonly figure: FigureName;
+  readonly of?: string | undefined;
+  readonly scenario?: readonly Scenario[] | undefined;
+  readonly during?: TimeWindow | undefined;
+  /** The latency in milliseconds above which `slow-share` counts a request. */
+  readonly limit?: number | undefined;
+}
 
 export function definitionOf({ figure }: Pick<Figure, 'figure'>): FigureDefinition {
   return catalogue[figure];

@@ -1,23 +1,6 @@
 import { formatDuration } from '#input/duration.js';
-import type { Scenario } from '#load/scenarios.js';
-import type { FigureName } from './catalogue.js';
-
-export interface TimeWindow {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-/** A figure of the catalogue, and the requests that it counts. */
-export interface Figure {
-  readonly figure: FigureName;
-  readonly of?: string | undefined;
-  readonly scenario?: readonly Scenario[] | undefined;
-  readonly during?: TimeWindow | undefined;
-  /** The latency in milliseconds above which `slow-share` counts a request. */
-  readonly limit?: number | undefined;
-}
-
-export const defaultLimitMs = 100;
+import { defaultLimitMs } from './latency.js';
+import type { Figure } from './catalogue.js';
 
 /** Names a figure in reports: `share of inventory-2 during 5s-15s`. */
 export function keyOf({ figure, of, scenario, during, limit }: Figure): string {

@@ -1,7 +1,7 @@
 import type { LatencyHistogram } from '#contract/console/experiment.js';
 import { binOf } from '#pictures/latency-distributions.js';
-import { definitionOf, select } from './catalogue.js';
-import { keyOf, type Figure } from './figure.js';
+import { definitionOf, select, type Figure } from './catalogue.js';
+import { keyOf } from './figure.js';
 import { latenciesMs } from './latency.js';
 import type { Observation } from './observation.js';
 

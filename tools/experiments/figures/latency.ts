@@ -1,7 +1,5 @@
 import { percentile } from '#hosts/observe/write-gap.js';
-import type { Selection } from './catalogue.js';
-import { defaultLimitMs } from './figure.js';
-import type { Observation, Request } from './observation.js';
+import { type Selection, type Observation, type Request } from './observation.js';
 
 export const isExpected = ({ load }: Observation, { kind, status = 0 }: Request): boolean =>
   load.plan.kinds[kind]?.expected.includes(status) === true;
@@ -26,3 +24,5 @@ export function slowPercent(seen: Selection): number {
   const inTime = latenciesMs(seen, requests).filter((ms) => ms <= limitMs);
   return ((requests.length - inTime.length) * 100) / requests.length;
 }
+
+export const defaultLimitMs = 100;

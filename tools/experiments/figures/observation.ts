@@ -1,6 +1,5 @@
 import type { StepMark } from '#contract/console/experiment.js';
 import type { LoadResult } from '#load/load-result.js';
-import type { TimeWindow } from './figure.js';
 
 export type Request = LoadResult['requests'][number];
 
@@ -39,4 +38,19 @@ export interface DatabaseWork {
   readonly messages: ReadonlyMap<string, number>;
   /** Only a shop of the experiment's own shows them. */
   readonly rows: number | undefined;
+}
+
+export interface TimeWindow {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The requests that the qualifiers of a figure select, with all else that the trial has seen. */
+export interface Selection extends Observation {
+  readonly requests: readonly Request[];
+  readonly window: TimeWindow;
+  /** How much the shop's counters of SQL statements, reads and messages have increased during `window`. */
+  readonly work: DatabaseWork | undefined;
+  readonly of: string | undefined;
+  readonly limitMs: number | undefined;
 }

@@ -1,6 +1,5 @@
 import { maxWriteGap } from '#hosts/observe/write-gap.js';
-import type { TimeWindow } from './figure.js';
-import type { Observation, Request } from './observation.js';
+import { type TimeWindow, type Observation, type Request } from './observation.js';
 
 /** An observation, with the requests that count for one figure and the time span in which they were scheduled. */
 type Span = Observation & { readonly requests: readonly Request[]; readonly window: TimeWindow };

@@ -1,8 +1,7 @@
 import type { StepMark } from '#contract/console/experiment.js';
 import { hedgeReason } from '#load/retry-policy.js';
 import { isRejection } from '#load/wire/response-reader.js';
-import type { TimeWindow } from './figure.js';
-import type { Request } from './observation.js';
+import { type TimeWindow, type Request } from './observation.js';
 
 const binMs = 500;
 const maxTroubledShare = 0.1;

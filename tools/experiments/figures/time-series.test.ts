@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { plainPositions } from '#database/consistency/cluster-for-test.js';
-import { SessionTokens, unplacedLsn } from '#database/consistency/session-token.js';
+import { SessionTokens } from '#database/consistency/session-token.js';
+import { unplacedLsn } from '#database/consistency/current-wal.js';
 import { measureFigure } from './catalogue.js';
 import { timeSeriesOf } from './time-series.js';
 import type { Observation, Request } from './observation.js';

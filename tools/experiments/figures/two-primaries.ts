@@ -1,4 +1,5 @@
-import { readUnverified, unplacedLsn } from '#database/consistency/session-token.js';
+import { readUnverified } from '#database/consistency/session-token.js';
+import { unplacedLsn } from '#database/consistency/current-wal.js';
 import type { Request } from './observation.js';
 
 /** A confirmed order, which the primary of an epoch has written between `dueMs` and `doneMs`. */

@@ -4,9 +4,10 @@ import type { WrittenFault } from '#labs/commit/fault-syntax.js';
 import type { Disturbance } from '#hosts/disturbance.js';
 import type { Mapping } from '#launcher/plan/values/mapping.js';
 import type { EvolveMethod } from '#protocols/evolve/phases.js';
-import type { Figure } from '../figures/figure.js';
+import type { Figure } from '../figures/catalogue.js';
 import type { Load } from './schema.js';
 import type { Path, Source } from './source.js';
+import { type badVersions, type dataContexts } from './choices.js';
 
 /** The content of an experiment file, with every default and override applied. */
 export interface Experiment {
@@ -58,12 +59,6 @@ export type Action =
   | { readonly verb: 'repair' }
   | Adjustment;
 
-/**
- * The deliberately faulty versions in examples/releases. An experiment can release no other faulty version, because an
- * experiment file is not allowed to name a program to execute.
- */
-export const badVersions = ['failing', 'slow', 'wrong'] as const;
-
 export interface ReleaseAction {
   readonly verb: 'release';
   readonly version: (typeof badVersions)[number] | 'stable';
@@ -73,9 +68,6 @@ export interface ReleaseAction {
   readonly share: number;
 }
 
-export const leaseRules = ['monotonic', 'wall-clock'] as const;
-
-export const dataContexts = ['account', 'inventory', 'order'] as const;
 export type DataContext = (typeof dataContexts)[number];
 
 export interface Step {

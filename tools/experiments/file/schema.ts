@@ -12,9 +12,9 @@ import { maxWeight, scenarioNames, type ScenarioWeights } from '#load/scenarios.
 import { rateShapeKinds } from '#load/schedule/rate-shape.js';
 import * as balancing from '#protocols/balancing/strategy.js';
 import { evolveMethods } from '#protocols/evolve/phases.js';
-import { badVersions, dataContexts, leaseRules } from './experiment.js';
+import { badVersions, dataContexts, leaseRules } from './choices.js';
 import { figureNames } from '../figures/catalogue.js';
-import type { TimeWindow } from '../figures/figure.js';
+import type { TimeWindow } from '../figures/observation.js';
 import {
   choice,
   duration,

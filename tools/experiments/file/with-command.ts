@@ -1,6 +1,6 @@
 import { Failure } from '#client/failure.js';
-import { definitionOf } from '../figures/catalogue.js';
-import { keyOf, type Figure } from '../figures/figure.js';
+import { definitionOf, type Figure } from '../figures/catalogue.js';
+import { keyOf } from '../figures/figure.js';
 import type { Expectation, Experiment } from './experiment.js';
 
 /**

@@ -1,9 +1,8 @@
 import type { Target } from '#hosts/disturbance.js';
 import type { LoadClock } from '#hosts/load/beside-load.js';
 import { isCacheHit, sumByLabel, total } from '#hosts/observe/metric-sums.js';
-import { definitionOf, needs } from '../figures/catalogue.js';
-import type { Figure, TimeWindow } from '../figures/figure.js';
-import type { DatabaseWork } from '../figures/observation.js';
+import { definitionOf, needs, type Figure } from '../figures/catalogue.js';
+import { type TimeWindow, type DatabaseWork } from '../figures/observation.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
 import { findPrimaries } from '../shop/targets.js';
 import { countRowsRead } from './own-database.js';

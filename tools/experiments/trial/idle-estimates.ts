@@ -1,7 +1,7 @@
 import type { Doubt, IdleEstimate, IdleEstimates } from '#contract/console/experiment.js';
 import { classify, type Cause } from '#contract/errors/outcome.js';
-import { definitionOf, dependsOnTiming, measureFigure, select } from '../figures/catalogue.js';
-import { keyOf, type Figure } from '../figures/figure.js';
+import { definitionOf, dependsOnTiming, measureFigure, select, type Figure } from '../figures/catalogue.js';
+import { keyOf } from '../figures/figure.js';
 import type { Observation, Request } from '../figures/observation.js';
 import type { Action, Step } from '../file/experiment.js';
 import type { TakenStep } from './timeline.js';

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import type { ReleaseRequest } from '#contract/release.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { readValuesFile } from '#launcher/plan/values/values-file.js';
-import { badVersions, type ReleaseAction } from '../file/experiment.js';
+import { type ReleaseAction } from '../file/experiment.js';
+import { badVersions } from '../file/choices.js';
 
 type Canaries = Readonly<Record<string, { readonly canary: { readonly program: string } }>>;
 

@@ -21,7 +21,8 @@ import { deleteGuarded } from '../state/deletion/guard.js';
 import { inspectDatabases } from '../state/deletion/inspect-databases.js';
 import { inspectFolder } from '../postgres/server-folder.js';
 import type { ShopParts } from '../servers/shop-parts.js';
-import { readEvolveRecord, updateRecordedRun, type RecordedStep } from './evolve-record.js';
+import { readEvolveRecord, updateRecordedRun } from './evolve-record.js';
+import type { RecordedStep } from './recorded-run.js';
 import { serverOf, ShopDatabases } from './shop-databases.js';
 
 /**

@@ -8,7 +8,7 @@ import type { StateFolder } from '../state/state-folder.js';
 import { chooseValues, defaultStage, plainValues, type Values } from '../plan/topology.js';
 import { overlay, valueAt, type Mapping } from '../plan/values/mapping.js';
 import { noOwnValues, type OwnValues } from '../plan/values/own-values.js';
-import type { RecordedRun } from './evolve-record.js';
+import type { RecordedRun } from './recorded-run.js';
 import { readStageState, type ClusterSettings } from './stage-state.js';
 
 /** A run as 0.3.0 and 0.4.0 have recorded it. 0.3.0 has neither `clusters` nor `values`. */

@@ -15,7 +15,8 @@ import { servicesWithoutProgram } from '../plan/values/declared-services.js';
 import { layoutOf } from '../plan/values/layout.js';
 import { leavesOf, mergeValues, overlay, valueAt, type Mapping } from '../plan/values/mapping.js';
 import { applyClusterSettings, usesStore, writeClusterSettings } from './cluster-settings.js';
-import { readEvolveRecord, stateOf, updateEvolveRecord, type RecordedRun } from './evolve-record.js';
+import { readEvolveRecord, stateOf, updateEvolveRecord } from './evolve-record.js';
+import type { RecordedRun } from './recorded-run.js';
 import { readStageState, type SettingsByCluster } from './stage-state.js';
 import { isSame, joinOwnValues, setOptionsOf } from './stage-values.js';
 

@@ -18,9 +18,12 @@ const addressCount = 250;
 const maxAttempts = 5;
 /** Every tenth visit is an order. */
 const visitsPerOrder = 10;
+/** A token lasts 15 minutes. Each virtual user renews its token at another age, so that the logins come in no burst. */
+const maxTokenAgeMs = Number(__ENV.RENEW_S || 840) * 1000 * (0.5 + Math.random() / 2);
 
 const confirmedOrders = new Counter('orders_confirmed');
 const unknownOrders = new Counter('orders_unknown');
+const logins = new Counter('logins');
 const listedOrders = new Counter('orders_in_shop');
 
 export const options = {
@@ -60,20 +63,26 @@ function postPatiently(path, body, headers = {}) {
   }
 }
 
-/** Each login costs the shop a password hash, so the customers log in once, one after another. A token lasts 15 minutes. */
+/** Returns the customer with a new token. */
+function logIn({ credentials }) {
+  const login = postPatiently('/api/tokens', credentials);
+  if (login.status !== 201) fail(`${credentials.owner} could not log in: ${login.status} ${login.body}`);
+  logins.add(1);
+  return { credentials, token: login.json('token'), loggedInAtMs: Date.now() };
+}
+
+/** Each login costs the shop a password hash, so the customers log in one after another, before the load begins. */
 export function setup() {
   const page = http.get(`${url}/api/products?pageSize=100`);
   if (page.status !== 200)
     fail(`${url} lists no products (status ${page.status}). Start the shop, or set URL.`);
-  const tokens = Array.from({ length: customerCount }, () => {
+  const customers = Array.from({ length: customerCount }, () => {
     const credentials = { owner: `k6-${Math.random().toString(36).slice(2)}`, password: randomText() };
     postPatiently('/api/accounts', { ...credentials, openingBalanceMinor: 100000000000 });
-    const login = postPatiently('/api/tokens', credentials);
-    if (login.status !== 201) fail(`${credentials.owner} could not log in: ${login.status} ${login.body}`);
-    return login.json('token');
+    return logIn({ credentials });
   });
   return {
-    tokens,
+    customers,
     skus: page
       .json('items')
       .filter(({ available }) => available > 0)
@@ -81,7 +90,10 @@ export function setup() {
   };
 }
 
-export default function visit({ tokens, skus }) {
+/** The customer for whom this virtual user orders. Virtual users share no variables. */
+let customer;
+
+export default function visit({ customers, skus }) {
   const number = execution.scenario.iterationInTest;
   const sku = skus[Math.floor(Math.random() * skus.length)];
   // The hash strategies of nginx tell visitors apart by their address.
@@ -91,13 +103,15 @@ export default function visit({ tokens, skus }) {
     check(response, { 'the product is shown': ({ status }) => status === 200 });
     return;
   }
+  customer ??= customers[execution.vu.idInTest % customers.length];
+  if (Date.now() - customer.loggedInAtMs > maxTokenAgeMs) customer = logIn(customer);
   // All attempts have the same key, so the customer pays once.
   const response = postPatiently(
     '/api/orders',
     { items: [{ sku, quantity: 1 }] },
     {
       ...headers,
-      Authorization: `Bearer ${tokens[(number / visitsPerOrder) % tokens.length]}`,
+      Authorization: `Bearer ${customer.token}`,
       'Idempotency-Key': randomText(),
     },
   );
@@ -107,8 +121,8 @@ export default function visit({ tokens, skus }) {
 }
 
 /** Counts the orders in the shop's own records, for a comparison with `orders_confirmed`. */
-export function teardown({ tokens }) {
-  for (const token of tokens) {
+export function teardown({ customers }) {
+  for (const { token } of customers.map(logIn)) {
     const headers = { Authorization: `Bearer ${token}`, 'X-Consistency': 'strong' };
     listedOrders.add(http.get(`${url}/api/orders?pageSize=1`, { headers }).json('total'));
   }

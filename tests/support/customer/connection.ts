@@ -36,7 +36,7 @@ const maxPauseMs = 400;
 const maxSessionTokens = 32;
 
 /**
- * One user's HTTP connection to the shop. It follows the client's rule of docs/reference/errors.md, and uses none of the
+ * One user's HTTP connection to the shop. It follows the client's rule of docs/guide/call-the-api.md, and uses none of the
  * shop's code. It calls `url` before each request, because the shop's URL may change.
  */
 export class Connection {

@@ -52,6 +52,19 @@ test(
 );
 
 test(
+  'k6 logs in again when a token is old, and loses no order',
+  () => {
+    const { metrics } = runK6(60_000, 'examples/k6/shop.js', '--env=RENEW_S=0.000001');
+    const orders = metrics.orders_confirmed.count;
+    expect(orders).toBeGreaterThan(0);
+    expect(metrics.orders_in_shop.count).toBe(orders);
+    // Each of the two customers also logs in before and after the load.
+    expect(metrics.logins.count).toBeGreaterThan(4);
+  },
+  runMs,
+);
+
+test(
   'k6 fails a threshold that the shop cannot keep',
   () => {
     const { status, metrics } = runK6(0);

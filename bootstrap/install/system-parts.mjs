@@ -64,6 +64,7 @@ export const onDemandParts = [
   { program: 'etcdctl', apt: 'etcd-client', brew: 'etcd' },
   { program: 'pgbouncer', apt: 'pgbouncer', brew: 'pgbouncer' },
   { program: 'prometheus', apt: 'prometheus', brew: 'prometheus' },
+  { program: 'wrk', apt: 'wrk', brew: 'wrk' },
   { program: 'cc', apt: 'build-essential', brew: 'gcc' },
   patroni,
   ...clockParts,

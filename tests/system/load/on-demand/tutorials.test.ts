@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
@@ -50,7 +50,8 @@ describe.each(['architect', 'load-tester'])('the tutorial %s', (tutorial) => {
     const usesShop = line.startsWith('npx tristate ') && !line.startsWith('npx tristate run ');
     const options = usesShop ? parseTristate(line).options : [];
     const added = options.filter(({ long }) => long in own).map(({ long }) => ` ${long} '${own[long]}'`);
-    const { status, stdout, stderr } = spawnSync('bash', ['-c', `${npx}\n${line}${added.join('')}`], {
+    const command = line.replace('localhost:8080', `127.0.0.1:${own['--port']}`) + added.join('');
+    const { status, stdout, stderr } = spawnSync('bash', ['-c', `${npx}\n${command}`], {
       cwd: folder,
       env: { ...process.env, NODE: process.execPath, TRISTATE: join(repositoryRoot, 'bootstrap/cli.mjs') },
       encoding: 'utf8',
@@ -60,6 +61,7 @@ describe.each(['architect', 'load-tester'])('the tutorial %s', (tutorial) => {
   }
 
   beforeAll(async () => {
+    symlinkSync(join(repositoryRoot, 'examples'), join(folder, 'examples'));
     [own['--port']] = await findFreePorts(1);
   });
   afterAll(() => {

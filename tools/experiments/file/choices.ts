@@ -6,6 +6,19 @@
  */
 export const badVersions = ['failing', 'slow', 'wrong'] as const;
 
+/**
+ * The folders of examples/ whose values.yaml an experiment can add to its shop. The list is fixed, because a file from a
+ * stranger must not be able to start a service of the user's own, which may have secrets and call other hosts.
+ */
+export const addableExamples = [
+  'workshop/bonus',
+  'workshop/delivery',
+  'workshop/solutions/bonus-solved',
+  'workshop/solutions/delivery-solved',
+  'workshop/wrong-cures/bonus-wrong',
+  'workshop/wrong-cures/delivery-wrong',
+] as const;
+
 export const leaseRules = ['monotonic', 'wall-clock'] as const;
 
 export const dataContexts = ['account', 'inventory', 'order'] as const;

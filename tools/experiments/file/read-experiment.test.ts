@@ -9,6 +9,7 @@ import { repositoryRoot } from '#launcher/repository.js';
 import { figureNames } from '../figures/catalogue.js';
 import { OwnShops } from '../shop/own-shops.js';
 import { roles } from '../shop/targets.js';
+import { addableExamples } from './choices.js';
 import { experimentsFolder, listShipped, openExperiment, openShipped } from './find-file.js';
 import { readExperiment } from './read-experiment.js';
 import { withCapacity } from './read-variants.js';
@@ -65,6 +66,23 @@ describe('a valid file', () => {
     source.throwProblems();
     withCapacity(source, variants[0]!, 3_000);
     expect(() => source.throwProblems()).toThrow(/:2:9: the capacity is 3000\/s, and a trial sends at most/);
+  });
+
+  test.each(addableExamples)('may add the services of %s, beside values of its own', async (name) => {
+    const { variants } = await check(
+      `question: q\nshop: { example: ${name}, values: { services: { order: { replicas: 1 } } } }`,
+    );
+    const services = variants[0]?.values['services'];
+    expect(services).toMatchObject({ order: { replicas: 1 } });
+    expect(Object.values(services)).toContainEqual(expect.objectContaining({ program: `examples/${name}` }));
+  });
+
+  test('adds no other folder than the listed examples, and none before stage 10', async () => {
+    for (const name of ['shipping', '../services/order', 'workshop/bonus/..'])
+      await expect(check(`question: q\nshop: { example: ${name} }`)).rejects.toThrow(/unknown example/);
+    await expect(check('question: q\nshop: { stage: 9, example: workshop/bonus }')).rejects.toThrow(
+      /needs the coordinator/,
+    );
   });
 
   test('may switch with on and off, and the shedding at any stage', async () => {

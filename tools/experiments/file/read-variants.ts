@@ -14,7 +14,7 @@ import {
   type WrittenLoad,
   type WrittenParts,
 } from './schema.js';
-import { readShopValues } from './shop-values.js';
+import { readExampleValues, readShopValues } from './shop-values.js';
 import type { Path, Source } from './source.js';
 
 /** The name of the only variant of a file that has none. */
@@ -47,6 +47,7 @@ export function readVariants(source: Source, file: WrittenFile): Variant[] {
 
 function readVariant(source: Source, name: string, layers: readonly Layer[]): Variant {
   const load = readLoad(source, layers);
+  const example = layers.flatMap(({ parts }) => parts.shop?.example ?? []).at(-1);
   return {
     name,
     paths: layers.map(({ path }) => path),
@@ -54,7 +55,7 @@ function readVariant(source: Source, name: string, layers: readonly Layer[]): Va
     hasWallClockLease: layers.flatMap(({ parts }) => parts.shop?.lease ?? []).at(-1) === 'wall-clock',
     values: layers
       .map(({ path, parts }) => readShopValues(source, [...path, 'shop', 'values'], parts.shop?.values ?? {}))
-      .reduce(overlay),
+      .reduce(overlay, example === undefined ? {} : readExampleValues(example)),
     load,
     adjustments: layers.flatMap(({ path, parts: { settings, balance } }): Variant['adjustments'] => [
       ...(settings

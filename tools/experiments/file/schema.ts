@@ -12,7 +12,7 @@ import { maxWeight, scenarioNames, type ScenarioWeights } from '#load/scenarios.
 import { rateShapeKinds } from '#load/schedule/rate-shape.js';
 import * as balancing from '#protocols/balancing/strategy.js';
 import { evolveMethods } from '#protocols/evolve/phases.js';
-import { badVersions, dataContexts, leaseRules } from './choices.js';
+import { addableExamples, badVersions, dataContexts, leaseRules } from './choices.js';
 import { figureNames } from '../figures/catalogue.js';
 import type { TimeWindow } from '../figures/observation.js';
 import {
@@ -65,6 +65,9 @@ const scenario = choice('scenario', scenarioNames);
 const shop = section({
   stage: wholeNumber(1, 10).optional().describe('The architecture, from 1 to 10. Default: 10.'),
   values: named(z.unknown()).optional().describe('Values of the chart, as in `tristate up --values`.'),
+  example: choice('example', addableExamples)
+    .optional()
+    .describe('Adds the services that this folder of examples/ declares. Needs stage 10.'),
   lease: choice('rule', leaseRules)
     .optional()
     .describe(

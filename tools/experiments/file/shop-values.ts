@@ -1,12 +1,13 @@
 import { findName } from '#input/names.js';
 import { ofMachines } from '#launcher/plan/values/plan-machines.js';
-import { chartFolder } from '#launcher/repository.js';
+import { chartFolder, repositoryRoot } from '#launcher/repository.js';
 import { withCurrentNames } from '#launcher/plan/values/former-values.js';
 import { leavesOf, mappingOf, overlay, valueAt, type Mapping } from '#launcher/plan/values/mapping.js';
 import { checkValues, readSchema } from '#launcher/plan/values/schema.js';
 import { withSchemaTypes } from '#launcher/plan/values/typed-values.js';
 import { readValuesFile } from '#launcher/plan/values/values-file.js';
 import type { Values } from '#launcher/plan/values/values.js';
+import type { addableExamples } from './choices.js';
 import { unknownWord } from './fields.js';
 import type { Path, Source } from './source.js';
 
@@ -52,6 +53,11 @@ export function readShopValues(source: Source, path: Path, written: Mapping): Ma
     else source.add(at, problem);
   }
   return values;
+}
+
+/** Returns the values that declare the services of an example. Unlike the values of a file, they name programs. */
+export function readExampleValues(example: (typeof addableExamples)[number]): Mapping {
+  return readValuesFile(`${repositoryRoot}/examples/${example}/values.yaml`).values;
 }
 
 function explainRefusal(typed: string, defaults: Mapping, settable: readonly string[]): string {

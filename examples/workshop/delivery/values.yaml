@@ -1,0 +1,13 @@
+services:
+  delivery:
+    program: examples/workshop/delivery
+    replicas: 1
+    database: delivery
+    participant: true
+    orderBranch: bookDelivery
+  courier:
+    program: examples/workshop/courier
+    replicas: 1
+    database: courier
+    participant: true
+    orderBranch: acceptParcel

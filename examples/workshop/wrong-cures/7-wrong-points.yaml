@@ -1,0 +1,34 @@
+# yaml-language-server: $schema=../../../experiments/experiment.schema.json
+question: Why do bonus cards show the wrong number of points?
+about: >-
+  Each cent spent earns one bonus point. Some customers have fewer points than they have earned, and others have
+  more. All of them order often, and have had an order rejected by the courier.
+answer: Solved. {confirmed-orders} orders were confirmed, and every card has the right points.
+
+# A wrong cure: each step locks the card. See bonus-wrong/award-points.ts.
+variants:
+  yours:
+    shop: { example: workshop/wrong-cures/bonus-wrong }
+
+# The rest of the file is the task. Read it, but do not change it.
+shop:
+  stage: 10
+  values:
+    services:
+      order: { replicas: 1 }
+      inventory: { replicas: 1 }
+      account: { replicas: 1 }
+      coordinator: { replicas: 1 }
+      search: { replicas: 0 }
+      database-failover: { replicas: 0 }
+    postgres: { replicas: 0 }
+    redis: { enabled: false }
+    store: { replicas: 0 }
+load: { rate: 10, duration: 5s, warm-up: 1s, clients: 3, scenario: order, protocol: saga }
+timeline:
+  # The courier needs some time for its answer.
+  - { at: 0s, fault: 'courier.apply.after-receive=delay:600' }
+expect:
+  - invariants: hold
+  - { figure: half-done-orders, max: 0 }
+  - { figure: confirmed-orders, min: 10 }

@@ -33,6 +33,7 @@ const suiteRows: Row[] = [
   ['simulation/other', 10, '(simulation|mutations)/'],
   ['stage-10', 12, 'stage-10/'],
   ['load/tutorials', 15, 'load/on-demand/tutorials'],
+  ['load/workshop', 13, 'load/on-demand/workshop'],
   ['load/other', 15, 'load/'],
   ['integration/on-demand', 18, 'integration/.*on-demand/'],
   ['integration/other', 7, 'integration/'],

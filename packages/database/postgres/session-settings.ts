@@ -1,6 +1,6 @@
 /**
  * The settings of every PostgreSQL session of the shop. A server, a database and a role can each have defaults that
- * would change the results of our SQL. docs/how-it-works/database-sessions.md lists the settings that are left to the user.
+ * would change the results of our SQL. docs/reference/database-sessions.md lists the settings that are left to the user.
  */
 
 export type Settings = Readonly<Record<string, string | number>>;

@@ -35,7 +35,7 @@ interface Settings {
 /** The engine adds one branch. */
 const maxBranches = maxBranchesPerTransaction - 1;
 
-/** Lets a service that a user has added to the shop begin distributed transactions (docs/how-it-works/coordinator.md). */
+/** Lets a service that a user has added to the shop begin distributed transactions (docs/reference/transactions.md). */
 export class Transactions {
   constructor(
     private readonly intents: ServiceIntents,

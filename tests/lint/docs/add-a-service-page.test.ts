@@ -29,8 +29,8 @@ describe('docs/guide/add-a-service.md', () => {
   });
 });
 
-it('docs/how-it-works/coordinator.md quotes the controller of examples/tickets as it is', () => {
+it('docs/reference/transactions.md quotes the controller of examples/tickets as it is', () => {
   const read = (file) => readFileSync(path.join(root, file), 'utf8').replaceAll(/^ +/gm, '');
-  const [, excerpt] = /```ts\n([^]*?)```/.exec(read('docs/how-it-works/coordinator.md'));
+  const [, excerpt] = /```ts\n([^]*?)```/.exec(read('docs/reference/transactions.md'));
   expect(read('examples/tickets/tickets.controller.ts')).toContain(excerpt);
 });

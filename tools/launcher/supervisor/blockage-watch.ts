@@ -26,7 +26,7 @@ export class BlockageWatch {
   get advice(): string | undefined {
     return (
       this.latest &&
-      `${this.latest} Start again when that transaction has ended: see docs/how-it-works/database-sessions.md.`
+      `${this.latest} Start again when that transaction has ended: see docs/reference/database-sessions.md.`
     );
   }
 }

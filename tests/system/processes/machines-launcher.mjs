@@ -1,10 +1,10 @@
 // A launcher with one machine, whose process has a child that never rests. Arguments: state folder, machines.method.
-import { LocalMachines } from '../../../tools/launcher/faults/local-machines.js';
-import { ProcessSupervisor } from '../../../tools/launcher/supervisor/process-supervisor.js';
-import { serveActions } from '../../../tools/launcher/shop/serve-actions.js';
-import { ServerActions } from '../../../tools/launcher/faults/server-actions.js';
-import { stateMarker } from '../../../tools/launcher/servers/services.js';
-import { openStateFolder } from '../../../tools/launcher/state/state-folder.js';
+import { LocalMachines } from '#launcher/faults/local-machines.js';
+import { ProcessSupervisor } from '#launcher/supervisor/process-supervisor.js';
+import { serveActions } from '#launcher/shop/serve-actions.js';
+import { ServerActions } from '#launcher/faults/server-actions.js';
+import { stateMarker } from '#launcher/servers/services.js';
+import { openStateFolder } from '#launcher/state/state-folder.js';
 
 const [folder, method] = process.argv.slice(2);
 const state = openStateFolder(folder);

@@ -12,7 +12,7 @@ const FORMER_FOLDERS = {
     'bad-releases|chart|crash|database|e2e|integration|load|mutations|processes|releases|simulation|stage-10',
 };
 
-/** Leads a path or pattern such as `tests/npm-test/engine` to the folder's present place. @param {string} path */
+/** Leads a path or pattern such as `tests/engine` to the folder's present place. @param {string} path */
 function followMove(path) {
   for (const [parent, names] of Object.entries(FORMER_FOLDERS)) {
     const former = new RegExp(`(?<=^(\\./|dist/)?tests/)(?=(${names})(/|$))`);

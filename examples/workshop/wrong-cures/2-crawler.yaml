@@ -10,14 +10,12 @@ variants:
   yours:
     settings:
       cache:
-        {
-          singleFlight: on,
-          staleWhileRevalidate: on,
-          jitter: off,
-          nullMarker: on,
-          filter: off,
-          localCopies: off,
-        }
+        singleFlight: on
+        staleWhileRevalidate: on
+        jitter: off
+        nullMarker: on
+        filter: off
+        localCopies: off
 
 # The rest of the file is the task. Read it, but do not change it.
 shop:

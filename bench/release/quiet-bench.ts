@@ -78,12 +78,19 @@ function countStatements({ state, record }: StartedShop): Promise<number> {
   });
 }
 
-export function quietTable(result: QuietResult, currentVersion = 'this checkout'): Table {
+export const quietMethod = `The shop of \`npm start\` without requests, for ${seconds} s after a warm-up of ${warmUpSeconds} s. The statements are PostgreSQL's count of transactions.`;
+
+/** The label of each row that counts statements, and the function that reads its figure from one round. */
+export const quietFigures: Readonly<Record<string, (round: QuietRound) => number>> = {
+  'statements a second on the primary': (round) => round.statements,
+  'with four instances of each service instead of two': (round) => round.statementsOfFour,
+};
+
+export function quietTable(result: QuietResult): Table {
   const table = comparisonTable<QuietRound>({
-    'statements a second on the primary': (round) => round.statements,
-    'with four instances of each service instead of two': (round) => round.statementsOfFour,
+    ...quietFigures,
     'CPU ms a second, all processes': (round) => round.cpuMs,
   })(result);
-  const method = `The shop of \`npm start\` without requests, beside version 0.6.0 on the same machine, for ${seconds} s after a warm-up of ${warmUpSeconds} s. The statements are PostgreSQL's count of transactions. Median and range of ${result.rounds.length} pairs of new shops; each ratio is taken within a pair.`;
-  return { ...table, method, columns: ['figure', '0.6.0', currentVersion, 'ratio'] };
+  const method = `${quietMethod} Version 0.6.0 runs beside it on the same machine. Median and range of ${result.rounds.length} pairs of new shops; each ratio is taken within a pair.`;
+  return { ...table, method, columns: ['figure', '0.6.0', 'this checkout', 'ratio'] };
 }

@@ -1,5 +1,5 @@
 import type { Machine } from '../report/machine.js';
-import { spread, sumOf, tableOf, valuesOf, type Table } from '../report/section.js';
+import { spread, sumOf, tableOf, valuesOf, type Columns, type Table } from '../report/section.js';
 import type { OfVersions } from './versions.js';
 
 export const stallPlan = { customers: 32, share: 0.7, stallAtMs: 1_000, stallMs: 3_000, observedMs: 12_500 };
@@ -55,29 +55,33 @@ export function recoverySeconds(confirmedEachSecond: readonly number[], rate: nu
 
 const versionOfRelease: Readonly<Record<string, string>> = { '97919d07': '0.5.0', '0884aa92': '0.6.0' };
 
-/** @param currentVersion the name of the version that was compared with the release */
-export function stallTable(
-  { release, millicores, stages }: StallResult,
-  currentVersion = 'this checkout',
-): Table {
+export function describeStall(millicores: number): string {
   const { customers, share, stallMs, observedMs } = stallPlan;
+  return (
+    `A primary with ${millicores / 1_000} core and autovacuum stops for ${stallMs / 1_000} s. Orders arrive at ${100 * share} % of the rate that ${customers} customers have just reached in a closed loop. ` +
+    `The shop is back when it confirms 90 % of that load for ${windowSeconds} s; ${Math.floor(observedMs / 1_000)} means that the load ended first.`
+  );
+}
+
+export const stallColumns: Columns<{ readonly runs: readonly StallRound[] }> = {
+  'orders a second': ({ runs }) => spread(valuesOf(runs, 'rate')),
+  'first back, s': ({ runs }) =>
+    spread(runs.map((run) => firstReturnSeconds(run.confirmedEachSecond, run.rate))),
+  'stays back, s': ({ runs }) => spread(valuesOf(runs, 'recoverySeconds')),
+  unconfirmed: ({ runs }) => spread(valuesOf(runs, 'unconfirmedPercent'), { unit: ' %' }),
+  'new connections': ({ runs }) => spread(valuesOf(runs, 'logins')),
+  'lone order without quota, ms': ({ runs }) => spread(valuesOf(runs, 'loneMs')),
+};
+
+export function stallTable({ release, millicores, stages }: StallResult): Table {
   const rows = stages.flatMap(({ stage, rounds }) => [
     { stage, version: versionOfRelease[release] ?? release, runs: rounds.map(({ former }) => former) },
-    { stage, version: currentVersion, runs: rounds.map(({ current }) => current) },
+    { stage, version: 'this checkout', runs: rounds.map(({ current }) => current) },
   ]);
-  const method =
-    `A primary with ${millicores / 1_000} core and autovacuum stops for ${stallMs / 1_000} s. Orders arrive at ${100 * share} % of the rate that ${customers} customers have just reached in a closed loop. ` +
-    `The shop is back when it confirms 90 % of that load for ${windowSeconds} s; ${Math.floor(observedMs / 1_000)} means that the load ended first. ` +
-    `The versions alternate; median and range of ${stages[0]?.rounds.length} rounds.`;
+  const method = `${describeStall(millicores)} The versions alternate; median and range of ${stages[0]?.rounds.length} rounds.`;
   return tableOf(method, rows, {
     stage: ({ stage }) => stage,
     version: ({ version }) => version,
-    'orders a second': ({ runs }) => spread(valuesOf(runs, 'rate')),
-    'first back, s': ({ runs }) =>
-      spread(runs.map((run) => firstReturnSeconds(run.confirmedEachSecond, run.rate))),
-    'stays back, s': ({ runs }) => spread(valuesOf(runs, 'recoverySeconds')),
-    unconfirmed: ({ runs }) => spread(valuesOf(runs, 'unconfirmedPercent'), { unit: ' %' }),
-    'new connections': ({ runs }) => spread(valuesOf(runs, 'logins')),
-    'lone order without quota, ms': ({ runs }) => spread(valuesOf(runs, 'loneMs')),
+    ...stallColumns,
   });
 }

@@ -17,7 +17,7 @@ export function evolveTable({ requestsPerSecond, cases }: EvolveBenchResult): Ta
   }));
   const method =
     `\`tristate evolve\` at ${requestsPerSecond} requests a second, a fifth of them orders, from clients that never retry. ` +
-    'The limit for a pause is 2,000 ms. Their own sums show no lost or doubled order. Repeated runs: median and range.';
+    "The limit for a pause is 2,000 ms. The clients' own sums show no lost or doubled order. Repeated runs: median and range.";
   return tableOf(method, rows, {
     stages: ({ from, to }) => `${from} → ${to}`,
     'past orders': ({ pastOrders }) => whole(pastOrders),
@@ -72,12 +72,12 @@ export function soakTable({ stage, retentionMs, restarted, violated, samples }: 
   });
 }
 
-/** Compares the seconds of version 0.6.0 and of the measured version. */
-function secondsTable(method: string, { rounds }: Comparison<number>, currentVersion: string): Table {
+/** Compares the seconds of version 0.6.0 and of this checkout. */
+function secondsTable(method: string, { rounds }: Comparison<number>): Table {
   const ratios = rounds.map(({ former, current }) => current / former);
   const rows = [
     { version: '0.6.0', seconds: valuesOf(rounds, 'former'), ratio: '1' },
-    { version: currentVersion, seconds: valuesOf(rounds, 'current'), ratio: spread(ratios, { digits: 2 }) },
+    { version: 'this checkout', seconds: valuesOf(rounds, 'current'), ratio: spread(ratios, { digits: 2 }) },
   ];
   return tableOf(`${method}; median and range of ${rounds.length} rounds.`, rows, {
     version: ({ version }) => version,
@@ -86,15 +86,20 @@ function secondsTable(method: string, { rounds }: Comparison<number>, currentVer
   });
 }
 
-export function firstStartTable(result: Comparison<number>, currentVersion = 'this checkout'): Table {
-  const method =
-    'From `npm start` in a new clone until the shop is ready, on a machine without nginx, Redis, PostgreSQL 18 and download caches. The versions alternate';
-  return secondsTable(method, result, currentVersion);
+export const firstStartMethod =
+  'From `npm start` in a new clone until the shop is ready, on a machine without nginx, Redis, PostgreSQL 18 and download caches.';
+
+export function firstStartTable(result: Comparison<number>): Table {
+  return secondsTable(`${firstStartMethod} The versions alternate`, result);
 }
 
-export function reloadTable(result: ReloadResult, currentVersion = 'this checkout'): Table {
-  const method = `From the save of a controller under \`npm run dev\` at stage ${result.stage} until all instances of account serve the new route. The versions run one after the other, each with all its saves in one shop`;
-  return secondsTable(method, result, currentVersion);
+export function describeReload(stage: number): string {
+  return `From the save of a controller under \`npm run dev\` at stage ${stage} until all instances of account serve the new route.`;
+}
+
+export function reloadTable(result: ReloadResult): Table {
+  const method = `${describeReload(result.stage)} The versions run one after the other, each with all its saves in one shop`;
+  return secondsTable(method, result);
 }
 
 /**

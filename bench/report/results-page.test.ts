@@ -50,7 +50,7 @@ test('a headline follows its table, and a missing table stops the page', () => {
       const rows = section.measured.rows.map((row) => row.with(2, row[1] === '64' ? rate : '1'));
       return { ...section, measured: { ...section.measured, rows } };
     });
-  expect(renderHeadlines(withRate('1,234 (1 to 2)'))[0]).toContain('**1,234** orders a second');
+  expect(renderHeadlines(withRate('1,234 (1 to 2)')).join('\n')).toContain('**1,234** orders a second');
   expect(() => renderHeadlines(withRate(''))).toThrow('"Orders" has no number in row "saga (stage 10) | 64"');
   expect(() => renderHeadlines([])).toThrow('has no number');
 });
@@ -65,7 +65,9 @@ test('each subject has one table, whose rows fill its columns', () => {
 });
 
 test('the page has no internal aim, and no comparison with an earlier version', () => {
-  expect(renderPublishedPage().match(/\baims?\b|this (version|checkout)/gi)).toBeNull();
+  expect(
+    renderPublishedPage().match(/\b(aims?|goals?)\b|this (version|checkout)|\b0\.\d+\.0\b/gi),
+  ).toBeNull();
 });
 
 test('the page names no commit', () => {

@@ -3,17 +3,19 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#cli/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { quietTable, type QuietResult } from '../release/quiet-bench.js';
-import type { ReloadResult } from '../release/reload-bench.js';
-import { stallTable, type StallResult } from '../release/stall-result.js';
-import type { Comparison } from '../release/versions.js';
 import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
+import {
+  currentFirstStartTable,
+  currentQuietTable,
+  currentReloadTable,
+  currentStallTable,
+} from './current-version-reports.js';
 import { dbosTable } from './dbos-report.js';
 import { renderHeadlines } from './headlines.js';
 import type { Machine } from './machine.js';
-import { evolveTable, firstStartTable, reloadTable } from './operation-reports.js';
+import { evolveTable } from './operation-reports.js';
 import { orderTable, readTable } from './order-report.js';
 import { adoptNewResults, readRecords, readResult } from './results-folder.js';
 import { originOf, type Section, type Table } from './section.js';
@@ -46,21 +48,13 @@ export function readSections(): Section[] {
     benchSection('Commit protocols', 'commit', commitTable),
     benchSection('Transports', 'transport', transportTable),
     benchSection('Four instances beside one', 'scale-out', scaleOutTable),
-    benchSection('A stalled primary', 'stall', (result: StallResult) =>
-      stallTable(result, versionOf(result.machine)),
-    ),
-    benchSection('Background work', 'quiet', (result: QuietResult) =>
-      omitCpuTimes(quietTable(result, versionOf(result.machine))),
-    ),
+    benchSection('A stalled primary', 'stall', currentStallTable),
+    benchSection('Background work', 'quiet', currentQuietTable),
     benchSection('Database failover with Patroni', 'failover', failoverTable),
     benchSection('Store beside etcd', 'store', storeTable),
     benchSection('Load tester', 'load', loadTesterTable),
-    benchSection('First start', 'first-start', (result: Comparison<number>) =>
-      firstStartTable(result, versionOf(result.machine)),
-    ),
-    benchSection('From a save to the running shop', 'reload', (result: ReloadResult) =>
-      reloadTable(result, versionOf(result.machine)),
-    ),
+    benchSection('First start', 'first-start', currentFirstStartTable),
+    benchSection('From a save to the running shop', 'reload', currentReloadTable),
     ...readRecords(),
   ].map(omitCompetingColumns);
 }
@@ -70,14 +64,6 @@ const competingColumns: Readonly<Record<string, readonly string[]>> = {
   Transports: ['orders/s', 'p50 ms'],
   Overload: ['order throughput, per second'],
 };
-
-/** Only the table Idle shop says how much CPU time an idle shop needs. This table keeps its ratio. */
-function omitCpuTimes(table: Table): Table {
-  const rows = table.rows.map((cells) =>
-    cells[0]?.startsWith('CPU') ? ['CPU time of all processes', '', '', cells.at(-1) ?? ''] : cells,
-  );
-  return { ...table, rows };
-}
 
 function omitCompetingColumns(section: Section): Section {
   const { title, measured } = section;
@@ -89,8 +75,6 @@ function omitCompetingColumns(section: Section): Section {
     measured: { ...measured, columns: omit(measured.columns), rows: measured.rows.map(omit) },
   };
 }
-
-const versionOf = ({ version, date }: Machine): string => version ?? `the code of ${date.slice(0, 10)}`;
 
 function benchSection<Result extends { readonly machine: Machine }>(
   title: string,

@@ -88,7 +88,7 @@ export function stepSection(): Section {
     )
     .join('');
   const table = tableOf(
-    `${describeMethod(first)}${otherRuns} Each row has [its own conditions](../guide/stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none. ${batched}`.trimEnd(),
+    `${describeMethod(first)}${otherRuns} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none. ${batched}`.trimEnd(),
     results.map(({ comparison }) => comparison),
     {
       name: ({ name }) => name,

@@ -25,7 +25,7 @@ stage:
 #   routes            paths that nginx passes to it, each with all paths below it. With $ at the end: only that path
 #   calls             services whose API it may call; `coordinator` lets it start transactions
 #   participant       true: it executes branches of transactions, has failpoints, and `verify` checks it
-# order, inventory, account and a service of your own can run another version (docs/how-it-works/releases.md):
+# order, inventory, account and a service of your own can run another version (docs/guide/judge-a-release.md):
 #   program           folder with its main.ts, in services/ or examples/; or the path of a JavaScript file
 #   image             its image in a cluster, if that of the shop does not contain the program
 #   canary            a second version beside it: {program, image, replicas: 1, percent: 10}

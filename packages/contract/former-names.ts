@@ -1,6 +1,6 @@
 /**
  * Names of earlier releases, each with its current name. Everything that accepts a former name takes it from this table.
- * The chart's copy and the table in docs/guide/upgrading.md are generated: `UPDATE=1 npm test -- former-names`.
+ * The chart's copy and the table in docs/reference/former-names.md are generated: `UPDATE=1 npm test -- former-names`.
  */
 export const formerNames = {
   value: {

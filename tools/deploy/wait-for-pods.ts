@@ -53,7 +53,7 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
       if (broken !== undefined) throw await explain(shell, release, broken);
       if (patience.isOver(nowMs))
         throw new Failure(
-          `Not ready after ${timeoutMinutes} minutes: ${pulls}${unfinished.join(', ')}. See \`${release.kubectl('get', 'pods').join(' ')}\`, and "Troubleshooting" in docs/guide/kubernetes.md.`,
+          `Not ready after ${timeoutMinutes} minutes: ${pulls}${unfinished.join(', ')}. See \`${release.kubectl('get', 'pods').join(' ')}\`, and docs/guide/troubleshooting.md.`,
         );
       const stuck = pods.filter(({ state }) => state === 'stuck').map(({ name }) => name);
       if (stuck.length > 0)
@@ -90,7 +90,7 @@ async function explain(shell: Shell, release: HelmRelease, pod: PodState): Promi
   const log = await shell.tryRead(release.kubectl('logs', pod.name, '--all-containers', '--tail', '20'));
   const [, service] = /^(.*)-canary$/.exec(pod.component) ?? [];
   const cure = pod.problem?.includes('Image')
-    ? `Its node cannot pull ${pod.images}. Correct the name, or see "Behind a mirror" and "Behind a proxy" in docs/guide/kubernetes.md.`
+    ? `Its node cannot pull ${pod.images}. Correct the name, or see docs/guide/mirrors.md.`
     : `Correct the code or the values, and deploy again${service ? `, or use --rollback ${service}` : ''}.`;
   const details = [pod.message, log?.trimEnd()].filter(Boolean);
   return new BrokenPod([`The pod ${pod.name} does not start: ${pod.problem}.`, ...details, cure].join('\n'));

@@ -68,7 +68,7 @@ volumes that a removed release of this name has left, by their component.
 {{- end -}}
 {{- end -}}
 {{- if and $root.installedClusters (ne $layout $wanted) -}}
-release {{ $release }} has its data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, or install a second release for a new shop in the layout {{ $wanted }} (docs/guide/upgrading.md)
+release {{ $release }} has its data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, or install a second release for a new shop in the layout {{ $wanted }} (docs/reference/kubernetes.md)
 {{- else if and $former (ne $layout $wanted) -}}
 an earlier release {{ $release }} has left volumes with data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, choose another release name, or delete the volumes with `kubectl delete pvc --selector app.kubernetes.io/instance={{ $release }}`
 {{- else if $removed -}}

@@ -13,7 +13,6 @@ export interface Session {
   readonly wroteAtMs: number;
 }
 
-
 const accountBytes = 16;
 const positionBytes = 12;
 const timeBytes = 6;

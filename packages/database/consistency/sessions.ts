@@ -4,7 +4,7 @@ import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '../postgres/database.js';
 import { startPosition, type Position } from '../postgres/position.js';
 import { parseRequirement, type ConsistencyRequirement } from './consistency-requirement.js';
-import { CurrentWal,unplacedLsn } from './current-wal.js';
+import { CurrentWal, unplacedLsn } from './current-wal.js';
 import { RequestReads, type SessionContext } from './request-reads.js';
 import { clusterIdOf, SessionPositions } from './session-positions.js';
 import { type Session, type SessionTokens } from './session-token.js';

@@ -7,7 +7,12 @@ import type { Sql } from '#database/postgres/sql.js';
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import { UsualDuration } from '#transactions/runtime/usual-duration.js';
 import type { LogRecord } from '#protocols/commit/messages.js';
-import type { CoordinatorLog, LoggedOutcome, LoggedTransaction, LogOnDisk } from '../domain/coordinator-log.js';
+import type {
+  CoordinatorLog,
+  LoggedOutcome,
+  LoggedTransaction,
+  LogOnDisk,
+} from '../domain/coordinator-log.js';
 import {
   moveMark,
   readHistory,

@@ -4,11 +4,7 @@ import { defectOf } from '#transactions/branches/formats.js';
 import { systemClock, type Clock } from '#transactions/runtime/clock.js';
 import { GroupStart } from '#transactions/runtime/group-start.js';
 import type { Log } from '#transactions/runtime/observers.js';
-import type {
-  Ending,
-  Transaction,
-  TransactionRuntime,
-} from '#transactions/runtime/transaction-runtime.js';
+import type { Ending, Transaction, TransactionRuntime } from '#transactions/runtime/transaction-runtime.js';
 import type { InDoubt } from './in-doubt.js';
 import type { Mismatch, RepairResult, Repairs } from './repair.js';
 import {
@@ -18,11 +14,6 @@ import {
   type RefusalCode,
 } from '#protocols/commit/messages.js';
 import type { CoordinatorLog } from './coordinator-log.js';
-
-
-
-
-
 
 /** Why a branch cannot be sent. */
 export interface Undeliverable {

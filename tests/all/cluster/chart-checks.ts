@@ -249,7 +249,7 @@ export class ChartChecks {
     return stop;
   }
 
-  /** As Argo CD does, with the Secrets and values of docs/guide/kubernetes.md. */
+  /** As Argo CD does, with the Secrets and values of docs/reference/kubernetes.md. */
   private async sync(): Promise<void> {
     await uninstall();
     const secrets = 'node bootstrap/tristate.mjs secrets --release shop';

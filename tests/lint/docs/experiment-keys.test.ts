@@ -6,7 +6,7 @@ const head = `# Keys of an experiment
 
 <!-- Generated from the schema: UPDATE=1 npm test -- experiment-keys -->
 
-[Experiments](../guide/experiments.md) explains the file. A dot leads into a mapping, or into each entry of a list.
+[Experiments](experiments.md) explains the file. A dot leads into a mapping, or into each entry of a list.
 
 | key | meaning | choices |
 |---|---|---|

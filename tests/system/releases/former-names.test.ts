@@ -33,7 +33,7 @@ describe('the table of former names', () => {
   });
 
   it('is in the documentation', () => {
-    const file = 'docs/guide/upgrading.md';
+    const file = 'docs/reference/former-names.md';
     const rows = Object.entries(formerNames).flatMap(([kind, names]) =>
       Object.entries(names).map(([former, current]) => `| ${kind} | \`${former}\` | \`${current}\` |\n`),
     );

@@ -54,7 +54,7 @@ async function release(request: ReleaseRequest, options: CommonOptions): Promise
   const run = state && findLiveRun(state);
   if (state === undefined || run === undefined)
     throw new Failure(
-      'No shop of `up` is running. In Kubernetes, release with `helm upgrade`: see docs/how-it-works/releases.md.',
+      'No shop of `up` is running. In Kubernetes, release with `helm upgrade`: see docs/guide/judge-a-release.md.',
     );
   if (run.phase !== 'ready' || run.acts === undefined)
     throw new Failure(`The shop is ${run.phase}. It takes a release only when it is ready.`);

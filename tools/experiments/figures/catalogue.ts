@@ -96,7 +96,7 @@ const recoveryOf = ({ requests, marks = [], window }: Selection): Recovery | und
 
 const ofRequests = { source: 'requests' } as const;
 
-/** docs/guide/experiments.md defines each figure. */
+/** docs/reference/experiments.md defines each figure. */
 export const catalogue = {
   requests: { title: 'Requests', ...ofRequests, unit: 'count', measure: ({ requests }) => requests.length },
   'success-rate': {

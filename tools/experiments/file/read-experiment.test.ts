@@ -23,10 +23,15 @@ async function check(text: string) {
 }
 
 const validate = new Ajv({ allowUnionTypes: true }).compile(toJsonSchema());
-const manual = readFileSync(join(repositoryRoot, 'docs/guide/experiments.md'), 'utf8');
-const example = /```yaml\n(.*?)```/s.exec(manual)?.[1] ?? '';
+const manual = readFileSync(join(repositoryRoot, 'docs/reference/experiments.md'), 'utf8');
+const guide = readFileSync(join(repositoryRoot, 'docs/guide/experiments.md'), 'utf8');
+const [firstExample = '', example = ''] = [...guide.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
 
 describe('a valid file', () => {
+  test("the manual's first example has its expectations", async () => {
+    expect((await check(firstExample)).expectations).toHaveLength(2);
+  });
+
   test("the manual's example has its variants, steps and bounds", async () => {
     const { variants, rounds, expectations } = await check(example);
     expect(rounds).toBe(3);

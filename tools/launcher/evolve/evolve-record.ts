@@ -6,8 +6,6 @@ import { convertRun, type FormerRun } from './former-records.js';
 import type { StageState } from './stage-state.js';
 import type { RecordedStep, RecordedRun } from './recorded-run.js';
 
-
-
 /** A group of databases with accounts, products and orders. Consecutive stages, such as 1 to 7, share a group. */
 export interface RecordedData {
   /** The stage that most recently ran on these databases. */

@@ -165,7 +165,7 @@ function openQuota({ state, values, isPaused }: MachinesParts): CpuQuota {
   if (method === 'cgroup' && process.platform === 'linux')
     throw new Failure(
       'machines.method is cgroup, but this user may not make a control group with a CPU quota. ' +
-        'Set machines.method to auto, which then uses a stand-in. docs/guide/machines.md has other ways.',
+        'Set machines.method to auto, which then uses a stand-in. docs/reference/launcher.md has other ways.',
     );
   throw new Failure(
     'This system cannot limit the CPU time of machines: that needs Linux, WSL 2, or the chart in a cluster. ' +

@@ -1,4 +1,4 @@
-/** The testing chapter of Nest's manual, as docs/guide/add-a-service.md describes it. */
+/** The testing chapter of Nest's manual, as docs/reference/added-services.md describes it. */
 import { expect, it } from '@jest/globals';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';

@@ -34,7 +34,7 @@ interface Gap {
   readonly needed: number;
 }
 
-/** The times count from the end of the command. docs/guide/experiments.md states these limits. */
+/** The times count from the end of the command. docs/reference/watch.md states these limits. */
 const settleMs = 30_000;
 const maxProbationMs = 180_000;
 const minCalmMs = 5_000;

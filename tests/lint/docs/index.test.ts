@@ -13,6 +13,9 @@ test('docs/README.md links to each page of the guide and of the reference', () =
   expect(pages.filter((page) => !index.includes(`](${page}`))).toEqual([]);
 });
 
-test.each(['architect', 'developer', 'load-tester'])("the %s's tutorial has the same commands in Chinese", (name) => {
-  expect(commandsOf(`${name}.zh-CN`)).toEqual(commandsOf(name));
-});
+test.each(['architect', 'developer', 'load-tester'])(
+  "the %s's tutorial has the same commands in Chinese",
+  (name) => {
+    expect(commandsOf(`${name}.zh-CN`)).toEqual(commandsOf(name));
+  },
+);

@@ -8,7 +8,9 @@ import { repository, useShop } from './shop.js';
 const shop = useShop(10);
 const page = readFileSync(join(repository, 'docs/guide/call-the-api.md'), 'utf8');
 const blocksOf = (language: string) =>
-  [...page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))].map(([, block]) => block).join('');
+  [...page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))]
+    .map(([, block]) => block)
+    .join('');
 
 /** Numbers the ids in the order of their appearance, and removes the times. */
 function withoutVaryingParts(text: string) {

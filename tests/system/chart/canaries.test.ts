@@ -5,7 +5,7 @@ import { workloadsOf } from './pods.js';
 import { helm, objectsOf, render, template } from './render.js';
 import { chartFolder, root } from './tools.js';
 
-const wrong = '../../../examples/releases/wrong.yaml';
+const wrong = '../../examples/releases/wrong.yaml';
 const keyOf = ({ kind, metadata }) => `${kind} ${metadata.name}`;
 /** Renders the chart, and returns its objects without the Secrets, which get new random keys in each rendering. */
 const objects = (file: string | undefined, ...sets: string[]) =>

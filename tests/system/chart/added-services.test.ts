@@ -194,7 +194,7 @@ describe('the settings of an added service', () => {
 });
 
 it('the shipping example is one file of values for Helm, and names a program that the build makes', () => {
-  const { output, errors } = template('../../../examples/shipping/values.yaml');
+  const { output, errors } = template('../../examples/shipping/values.yaml');
   expect(errors).toBe('');
   const [container] =
     workloadsOf(objectsOf(output)).find(({ component }) => component === 'shipping')?.pod.containers ?? [];

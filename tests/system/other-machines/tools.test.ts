@@ -13,7 +13,7 @@ describe('the tools start without a test environment', () => {
     (command) => {
       const { NODE_OPTIONS: _jest, ...environment } = process.env;
       const { status, stdout, stderr } = spawnSync(process.execPath, [...command.split(' '), '--help'], {
-        cwd: path.join(root, 'bootstrap'),
+        cwd: path.join(root, 'bootstrap/scripts'),
         encoding: 'utf8',
         env: environment,
         timeout: deadlineMs,

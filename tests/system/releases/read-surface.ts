@@ -5,13 +5,22 @@ import type { Command } from 'commander';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import { valueAt } from '#launcher/plan/values/mapping.js';
 
-/** Commit of 0.6.0. Each run of CI opens data that this release has written. */
-export const lastRelease = '0884aa92';
+/** Commit of 0.7.0. Each run of CI opens data that this release has written. */
+export const lastRelease = '5b2416ae';
 /**
  * The commits of the earlier releases. For each commit, a folder next to this file contains that release's Helm values
  * files, and the public names (commands, options, API fields, metrics and so on) that the release introduced.
  */
-export const releases = ['359437f', 'c4cd0cb', '350614b3', '7acfcf37', '0342a919', '97919d07', lastRelease];
+export const releases = [
+  '359437f',
+  'c4cd0cb',
+  '350614b3',
+  '7acfcf37',
+  '0342a919',
+  '97919d07',
+  '0884aa92',
+  lastRelease,
+];
 
 /** Returns the public names that first appeared in the release `commit`. */
 export function recordedSurface(commit: string): string[] {

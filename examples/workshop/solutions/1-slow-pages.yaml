@@ -15,7 +15,7 @@ variants:
 
 # The rest of the file is the task. Read it, but do not change it.
 shop: { stage: 4 }
-load: { rate: 40, duration: 8s, warm-up: 2s, clients: 30, scenario: hot-sku }
+load: { rate: 40, duration: 8s, warm-up: 2s, clients: 200, scenario: hot-sku }
 timeline:
   - { at: 0s, slow: monolith-2, by: 1500ms }
 expect:

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../../experiments/experiment.schema.json
-question: Why has a customer paid for an order that the shop did not confirm?
+question: Why have customers paid for orders that the shop did not confirm?
 about: >-
-  One process crashed, and was back a moment later. Now a customer has less money, and no confirmed order to show
-  for it.
+  The account service hung for a moment, and one of its instances crashed. Now some customers have less money, and no
+  confirmed order to show for it.
 answer: Solved. {confirmed-orders} orders were confirmed, and the crash left no order half done.
 
 # The solution: the coordinator logs each order, and repeats a step until it gets an answer.
@@ -10,7 +10,7 @@ variants:
   yours:
     shop:
       values:
-        services: { account: { replicas: 1 } }
+        services: { account: { replicas: 2 } }
         orders: { deadlineMs: 2000, protocol: saga, batching: true }
 
 # The rest of the file is the task. Read it, but do not change it.
@@ -26,9 +26,10 @@ shop:
     postgres: { replicas: 0 }
     redis: { enabled: false }
     store: { replicas: 0 }
-load: { rate: 8, duration: 6s, warm-up: 1s, clients: 4, scenario: order }
+load: { rate: 8, duration: 6s, warm-up: 1s, clients: 16, scenario: order }
 timeline:
-  - { at: 3s, fault: account.apply.after-log=crash }
+  - { at: 2s, for: 2s, lock: account }
+  - { at: 3.5s, kill: account-1 }
 expect:
   - { figure: damaged-orders, max: 0 }
   - invariants: hold

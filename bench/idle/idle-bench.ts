@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Progress } from '#bootstrap/progress.mjs';
-import { whole } from '#cli/reports/figures.js';
+import { whole } from '#pictures/figures.js';
 import { Failure } from '#client/failure.js';
 import type { ShopStatus } from '#launcher/shop/inspect-shop.js';
 import { median } from '#load/median.js';

@@ -1,4 +1,4 @@
-import { whole } from '#cli/reports/figures.js';
+import { whole } from '#pictures/figures.js';
 import { median } from '#load/median.js';
 import { isWithinBound, type ConsoleFigure, type ConsoleResult } from '../console/console-result.js';
 import type { DataBenchResult } from '../data/data-result.js';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { renderMarkdownTable } from '#cli/text-table.js';
+import { renderMarkdownTable } from '#pictures/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { quietTable, type QuietResult } from '../release/quiet-bench.js';
 import type { ReloadResult } from '../release/reload-bench.js';

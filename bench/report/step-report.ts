@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { whole } from '#cli/reports/figures.js';
+import { whole } from '#pictures/figures.js';
 import { comparisonNames, type ComparedShop, type Comparison } from '#contract/console/comparison.js';
 import { quotaMethodTexts } from '#contract/machines.js';
 import { repositoryRoot } from '#launcher/repository.js';

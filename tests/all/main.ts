@@ -6,7 +6,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { root } from '#bootstrap/folders.mjs';
 import { newProgress } from '#bootstrap/progress.mjs';
 import { browserParts, ensureSystemParts, onDemandParts } from '#bootstrap/system-parts.mjs';
-import { alignColumns } from '#cli/text-table.js';
+import { alignColumns } from '#pictures/text-table.js';
 import { lockShop, ShopInUse } from '#launcher/state/shop-lock.js';
 import type { StateFolder } from '#launcher/state/state-folder.js';
 import { runProgram } from '../run-program.js';

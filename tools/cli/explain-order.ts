@@ -2,7 +2,7 @@ import { Failure } from '#client/failure.js';
 import { printJson } from './options.js';
 import type { CustomerSession, NewOrder, NewTransfer, PlacedOrder } from '#client/customer-session.js';
 import { describeTracedOrder } from './reports/describe-traced-order.js';
-import { describeOrder, summarizeInvariants } from './reports/describe-verdict.js';
+import { describeOrder, summarizeInvariants } from '#pictures/describe-verdict.js';
 import type { WrittenFault } from '#labs/commit/fault-syntax.js';
 import { holdsOf } from '#protocols/trace/measure.js';
 import { traceOrder } from '#labs/commit/trace-order.js';

@@ -19,7 +19,7 @@ import { openLocalProcesses, openRemoteHost } from '#hosts/open-host.js';
 import { findShop } from '../find-shop.js';
 import { openHost } from '../open-host.js';
 import { addShopOptions, duration, percent, printJson, type ShopOptions } from '../options.js';
-import { alignColumns } from '../text-table.js';
+import { alignColumns } from '#pictures/text-table.js';
 import { tellIfSlow } from '../status-line.js';
 
 interface ActionOptions extends ShopOptions {

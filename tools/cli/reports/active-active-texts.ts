@@ -6,8 +6,8 @@ import type {
 import type { MergeAct } from '#labs/active-active/merge-act.js';
 import type { MergeRule } from '#labs/active-active/merge-rules.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 const rules: Readonly<Record<MergeRule, string>> = {

@@ -11,7 +11,7 @@ import { renderHtmlTable, renderPage, renderParagraph } from '#load/report/html-
 import { percentileCurve } from '#load/report/load-html.js';
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
 import { counted } from '#pictures/counted.js';
-import { renderTable } from '../text-table.js';
+import { renderTable } from '#pictures/text-table.js';
 import type { LabTexts } from './lab-texts.js';
 
 const header = [

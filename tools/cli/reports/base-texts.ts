@@ -1,9 +1,9 @@
 import type { BaseEvent, baseLab, BaseResult } from '#labs/base/base-lab.js';
 import type { Ending, KindSummary, Summary } from '#labs/base/tally.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { describeInvariants } from './describe-verdict.js';
-import { whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { describeInvariants } from '#pictures/describe-verdict.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResult> = {

@@ -1,8 +1,8 @@
 import type { AttackName } from '#labs/cache/attacks.js';
 import type { CacheAct } from '#labs/cache/cache-act.js';
 import type { CacheEvent, cacheLab, CacheResult } from '#labs/cache/cache-lab.js';
-import { alignColumns } from '../text-table.js';
-import { tenth, whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { tenth, whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 const attacks: Readonly<Record<AttackName, string>> = {

@@ -1,7 +1,7 @@
 import { judgeAct, type CapAct, type capLab, type CapEvent, type CapResult } from '#labs/cap/cap-lab.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { renderCounts, whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { renderCounts, whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 export const capTexts: LabTexts<(typeof capLab)['params'], CapEvent, CapResult> = {

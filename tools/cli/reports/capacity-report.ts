@@ -3,7 +3,7 @@ import { renderHtmlTable, renderPage, renderParagraph } from '#load/report/html-
 import { renderPlot, type PlotLine } from '#load/report/svg-plot.js';
 import { formatCapacity } from '#pictures/capacity.js';
 import { formatFigure } from '#pictures/figure-text.js';
-import { alignColumns, renderTable } from '../text-table.js';
+import { alignColumns, renderTable } from '#pictures/text-table.js';
 
 const verdictTexts: Readonly<Record<MeasuredProbe['verdict'], string>> = {
   served: '✓',

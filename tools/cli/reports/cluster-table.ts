@@ -1,6 +1,6 @@
 import type { Cluster } from '#client/database-client.js';
 import { sharedCluster, shortClusterName } from '#contract/database/cluster-names.js';
-import { alignColumns } from '../text-table.js';
+import { alignColumns } from '#pictures/text-table.js';
 
 const maxPromotions = 5;
 

@@ -9,7 +9,7 @@ import { faultsOf } from '#labs/commit/perform-act.js';
 import { hasColour } from '../status-line.js';
 import { comparisonTable } from './comparison.js';
 import { describeTracedOrder } from './describe-traced-order.js';
-import { describeInvariants } from './describe-verdict.js';
+import { describeInvariants } from '#pictures/describe-verdict.js';
 import type { LabTexts } from './lab-texts.js';
 import { indent } from './scenario-text.js';
 import { traceSteps } from './trace-steps.js';

@@ -1,7 +1,7 @@
 import type { PlacedOrder } from '#client/customer-session.js';
 import { participantNames } from '#protocols/commit/failpoints.js';
-import { whole } from './describe-verdict.js';
-import { alignColumns } from '../text-table.js';
+import { whole } from '#pictures/describe-verdict.js';
+import { alignColumns } from '#pictures/text-table.js';
 import type { CommitAct } from '#labs/commit/commit-lab.js';
 
 /** The measurements, with a line for each act. */

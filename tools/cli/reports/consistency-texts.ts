@@ -3,8 +3,8 @@ import type { ConsistencyReport, ReadsReport } from '#labs/consistency/consisten
 import { anomalies, type Anomaly } from '#protocols/consistency/guarantees.js';
 import type { Finding, StaleAge } from '#protocols/consistency/history-checker.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 export const consistencyTexts: LabTexts<

@@ -7,7 +7,7 @@ import { drawConfirmedOrders } from '#pictures/confirmed-orders.js';
 import { toSvgText } from '#pictures/shape.js';
 import { describeLoad, describeMachine, formatGap } from './evolution-text.js';
 import { evolutionStyle } from './evolution-style.js';
-import { whole } from './figures.js';
+import { whole } from '#pictures/figures.js';
 import { renderMatrix, renderRuns } from './matrix-html.js';
 import { renderLadder } from './stage-capacity-html.js';
 import { renderReportPage } from '#pictures/report-page.js';

@@ -11,7 +11,7 @@ import { hasManyErrors } from '#pictures/time-series.js';
 import { doubtMark, formatFigure, formatSpread } from '#pictures/figure-text.js';
 import { listWarnings } from '#pictures/warning-text.js';
 import { wrap } from '#protocols/trace/diagram/wrap.js';
-import { alignColumns, renderTable } from '../text-table.js';
+import { alignColumns, renderTable } from '#pictures/text-table.js';
 import { listCommandNotes, listGaps, listVersionRows, versionsHeader, versionsNote } from './command-text.js';
 
 export const verdictSigns: Readonly<Record<ExperimentVerdict, string>> = {

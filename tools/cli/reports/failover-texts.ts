@@ -1,7 +1,7 @@
 import type { FailoverEvent, failoverLab, FailoverResult, Spread } from '#labs/failover/failover-lab.js';
 import type { FailoverRound } from '#labs/failover/failover-round.js';
-import { renderCounts, whole } from './figures.js';
-import { describeInvariants } from './describe-verdict.js';
+import { renderCounts, whole } from '#pictures/figures.js';
+import { describeInvariants } from '#pictures/describe-verdict.js';
 import type { LabTexts } from './lab-texts.js';
 
 const header =

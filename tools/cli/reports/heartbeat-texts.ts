@@ -1,8 +1,8 @@
 import type { Acts, EndAct } from '#labs/heartbeat/heartbeat-experiment.js';
 import type { HeartbeatEvent, heartbeatLab, HeartbeatResult } from '#labs/heartbeat/heartbeat-lab.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 export const heartbeatTexts: LabTexts<(typeof heartbeatLab)['params'], HeartbeatEvent, HeartbeatResult> = {

@@ -3,8 +3,8 @@ import type { IoEvent, ioLab, IoResult } from '#labs/io/io-lab.js';
 import { modelNames, otherFiles, type Limit, type ModelName, type Refusal } from '#labs/io/io-models.js';
 import type { LimitedModel, Measurement } from '#labs/io/measure-model.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { tenth, whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { tenth, whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 const models: Readonly<Record<ModelName, string>> = {

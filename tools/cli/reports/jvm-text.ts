@@ -1,6 +1,6 @@
 import type { JvmValues } from '#labs/rmi/jvm-values.js';
-import { alignColumns } from '../text-table.js';
-import { tenth, whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { tenth, whole } from '#pictures/figures.js';
 
 export function describeJvm(jvm: JvmValues): string {
   return alignColumns([

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { Capability } from '#hosts/lab-host.js';
-import { alignColumns } from '../text-table.js';
+import { alignColumns } from '#pictures/text-table.js';
 import type { LabEntry } from './lab-texts.js';
 import { describeMissing } from './render-event.js';
 

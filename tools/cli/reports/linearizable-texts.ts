@@ -6,7 +6,7 @@ import type {
 } from '#labs/linearizable/linearizable-lab.js';
 import { maxHistoryMib, type HistoryNote } from '#labs/linearizable/read-history.js';
 import { counted } from '#pictures/counted.js';
-import { whole } from './figures.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 const noteTexts: Readonly<Record<HistoryNote, string>> = {

@@ -1,8 +1,8 @@
 import type { LoopModel } from '#labs/netty/loop-models.js';
 import type { MeasuredThreads, NettyEvent, nettyLab, NettyResult } from '#labs/netty/netty-lab.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { tenth, whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { tenth, whole } from '#pictures/figures.js';
 import { describeEchoes, describeRefusal } from './io-texts.js';
 import type { LabTexts } from './lab-texts.js';
 

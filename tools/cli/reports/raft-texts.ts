@@ -4,8 +4,8 @@ import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { raftScenarios } from '#simulator/raft/scenarios.js';
 import { counted } from '#pictures/counted.js';
 import { hasColour } from '../status-line.js';
-import { alignColumns } from '../text-table.js';
-import { whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 import { indent, listSituations } from './scenario-text.js';
 

@@ -1,7 +1,7 @@
 import type { EndedClient, RmiEvent, rmiLab, RmiResult } from '#labs/rmi/rmi-lab.js';
 import { counted } from '#pictures/counted.js';
-import { alignColumns } from '../text-table.js';
-import { whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 export const rmiTexts: LabTexts<(typeof rmiLab)['params'], RmiEvent, RmiResult> = {

@@ -5,8 +5,8 @@ import type {
   rollingRestartLab,
   RollingResult,
 } from '#labs/rolling-restart/rolling-restart-lab.js';
-import { describeInvariants } from './describe-verdict.js';
-import { renderCounts, whole } from './figures.js';
+import { describeInvariants } from '#pictures/describe-verdict.js';
+import { renderCounts, whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 const header = 'restart  process        drained ms  stopped ms  ready ms  in traffic ms  calm ms';

@@ -10,8 +10,8 @@ import {
 import type { RpcEvent, rpcLab, RpcResult } from '#labs/rpc/rpc-lab.js';
 import type { StepTimes, TransportName } from '#labs/rpc/steps.js';
 import { counted } from '#pictures/counted.js';
-import { renderTable } from '../text-table.js';
-import { tenth, whole } from './figures.js';
+import { renderTable } from '#pictures/text-table.js';
+import { tenth, whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 const layers: Readonly<Record<ReplyLayer | OverloadLayer, string>> = {

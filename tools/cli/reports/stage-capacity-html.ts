@@ -4,7 +4,7 @@ import { escapeHtml } from '#pictures/escape-html.js';
 import { formatSpread } from '#pictures/figure-text.js';
 import { drawLadder, nameStep } from '#pictures/ladder.js';
 import { toSvgText } from '#pictures/shape.js';
-import { whole } from './figures.js';
+import { whole } from '#pictures/figures.js';
 import { describeWorkload, titleOfRow } from './stage-capacity-text.js';
 
 const anchorOf = (row: CapacityRow, cell: CapacityCell): string => `${idOf(row)}-at-${keyOf(cell)}`;

@@ -2,8 +2,8 @@ import type { CapacityRow } from '#contract/console/evolution.js';
 import { idOf, spreadOf, stepsOf } from '#pictures/capacity.js';
 import { formatFigure, formatRange } from '#pictures/figure-text.js';
 import { countShops, describeStep, nameStep, workloadNames } from '#pictures/ladder.js';
-import { alignColumns } from '../text-table.js';
-import { whole } from './figures.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { whole } from '#pictures/figures.js';
 
 const barColumns = 10;
 

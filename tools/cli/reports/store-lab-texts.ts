@@ -1,7 +1,7 @@
 import type { StoreLabEvent, StoreLabResult, storeLab } from '#labs/store/store-lab.js';
 import type { StoreRound } from '#labs/store/store-round.js';
 import { counted } from '#pictures/counted.js';
-import { whole } from './figures.js';
+import { whole } from '#pictures/figures.js';
 import type { LabTexts } from './lab-texts.js';
 
 const header = 'round  leader              term  write gap ms  acknowledged  lost  reads  stale registers';

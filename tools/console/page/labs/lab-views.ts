@@ -33,7 +33,7 @@ import { rmiTexts } from './rmi/rmi-texts.js';
 import { RollingRestartPicture } from './rolling-restart/rolling-restart-picture.js';
 import { rollingRestartTexts } from './rolling-restart/rolling-restart-texts.js';
 import { storeTexts } from './store/store-texts.js';
-import { wordsOf } from './words.js';
+import { wordsOf } from '#pictures/code-as-words.js';
 
 /** In the order of a talk: one process, then a database, then a whole shop. */
 const views: Readonly<Record<string, LabView>> = {

@@ -1,7 +1,7 @@
 import type { PaxosEvent, paxosLab } from '#labs/paxos/paxos-lab.js';
 import type { RaftEvent, raftLab } from '#labs/raft/raft-lab.js';
 import { labTexts } from '../lab-texts.js';
-import { wordsOf } from '../words.js';
+import { wordsOf } from '#pictures/code-as-words.js';
 
 const params = {
   scenario: 'Scenario',

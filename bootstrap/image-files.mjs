@@ -20,7 +20,7 @@ export const listConsoleFiles = () => [
     .filter(
       (path) =>
         !/\.(test|spec|e2e-spec)\.js$/.test(path) &&
-        !/^dist\/tools\/(console\/|cli\/deploy|deploy\/(?!kube))/.test(path),
+        !/^dist\/tools\/(console\/|labs\/[^/]+\/view\/|cli\/deploy|deploy\/(?!kube))/.test(path),
     ),
 ];
 

@@ -8,6 +8,18 @@ import { root } from './folders.mjs';
 const source = 'tools/console/page';
 const target = 'dist/console';
 
+/**
+ * An esbuild plugin that resolves the aliases of the page and of the labs to their sources. package.json points them to
+ * dist/, which has no compiled .tsx files.
+ */
+const aliasesToSources = {
+  name: 'aliases-to-sources',
+  setup: ({ onResolve, resolve }) =>
+    onResolve({ filter: /^#(console|labs)\// }, ({ path, kind }) =>
+      resolve(`./tools/${path.slice(1)}`, { kind, resolveDir: root }),
+    ),
+};
+
 const commonOptions = {
   absWorkingDir: root,
   entryPoints: { page: `${source}/main.tsx`, style: `${source}/page.css`, icon: `${source}/icon.svg` },
@@ -19,6 +31,7 @@ const commonOptions = {
   target: ['es2023', 'chrome120', 'firefox121', 'safari17'],
   jsx: 'automatic',
   jsxImportSource: 'preact',
+  plugins: [aliasesToSources],
   write: false,
   logLevel: 'silent',
 };
@@ -30,8 +43,8 @@ const sharedModules = [
   ...['bars', 'command', 'outcome-mark', 'picture', 'recording', 'strategies-link'].map(
     (name) => `../parts/${name}.js`,
   ),
-  '../labs/consensus/columns.js',
-  '../labs/heartbeat/heartbeat-texts.js',
+  '#labs/shared/view/columns.js',
+  '#labs/heartbeat/texts.js',
   '../labs/lab-header.js',
   '../runs/other-run.js',
   '../shop/basket.js',
@@ -63,7 +76,7 @@ const talkScreens = [
 const smallerPage = {
   name: 'smaller-page',
   setup: ({ onLoad }) =>
-    onLoad({ filter: /console[\\/]page[\\/].*\.tsx?$/ }, ({ path }) => {
+    onLoad({ filter: /(console[\\/]page|labs[\\/][\w-]+[\\/]view)[\\/].*\.tsx?$/ }, ({ path }) => {
       // Remove the import of `isExported`, because esbuild's `define` replaces only undeclared names. `isExported` then
       // becomes the constant `false`, and esbuild drops the code that only the page of `console --export` needs.
       const text = readFileSync(path, 'utf8').replace(/^import \{ isExported \} from .*$/m, '');
@@ -97,7 +110,7 @@ export async function bundlePage() {
     assetNames: '[name]-[hash]',
     splitting: true,
     define: { isExported: 'false' },
-    plugins: [smallerPage],
+    plugins: [...commonOptions.plugins, smallerPage],
     // A served page never loads the parts of an exported one.
     external: ['*/exported/parts.js', '*/exported/recorded-console.js'],
     loader: { '.woff2': 'file', '.svg': 'copy' },

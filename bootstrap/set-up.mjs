@@ -140,6 +140,7 @@ const pageFiles = () => [
   ...['.ts', '.tsx', '.css', '.html', '.svg', '.json'].flatMap((ending) =>
     listFiles('tools/console/page', ending),
   ),
+  ...listFiles('tools/labs', '').filter((path) => /\/(view|simulation|texts)\/|texts\.ts$/.test(path)),
   ...listFiles('tools/pictures', '.css'),
 ];
 

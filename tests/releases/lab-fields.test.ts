@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { documentOf } from '#cli/lab-output.js';
 import { labs } from '#cli/labs.js';
-import type { AnyLabTexts } from '#cli/reports/lab-texts.js';
+import type { AnyLabTexts } from '#labs/shared/report/lab-report.js';
 
 const textsOf = (id: string): AnyLabTexts => labs.find(({ lab }) => lab.id === id)?.texts as AnyLabTexts;
 const containing = (text: string): unknown => expect.stringContaining(text);

@@ -23,7 +23,7 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
       'tools/console/runs/experiment-files.ts',
       'tools/console/runs/run-folder.ts',
       'tools/labs/balancing/nginx-balancer.ts',
-      'tools/labs/group/member-processes.ts',
+      'tools/labs/shared/group/member-processes.ts',
       'tools/launcher/faults/clocks/shifted-clocks.ts',
       'tools/launcher/state/state-folder.ts',
     ],

@@ -1,14 +1,14 @@
 import { Failure } from '#client/failure.js';
 import { printJson } from './options.js';
 import type { CustomerSession, NewOrder, NewTransfer, PlacedOrder } from '#client/customer-session.js';
-import { describeTracedOrder } from './reports/describe-traced-order.js';
+import { describeTracedOrder } from '#labs/shared/traced-order/describe-traced-order.js';
 import { describeOrder, summarizeInvariants } from '#pictures/describe-verdict.js';
-import type { WrittenFault } from '#labs/commit/fault-syntax.js';
+import type { WrittenFault } from '#labs/shared/traced-order/fault-syntax.js';
 import { holdsOf } from '#protocols/trace/measure.js';
-import { traceOrder } from '#labs/commit/trace-order.js';
+import { traceOrder } from '#labs/shared/traced-order/trace-order.js';
 import { withCleanup } from '#hosts/cleanup.js';
 import type { ControlClient } from '#client/control-client.js';
-import { describeTraceStep } from './reports/trace-steps.js';
+import { describeTraceStep } from '#labs/shared/texts/trace-steps.js';
 import { hasColour } from './status-line.js';
 
 interface ExplainOptions {

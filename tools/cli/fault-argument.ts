@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 
-import { parseFault, type WrittenFault } from '#labs/commit/fault-syntax.js';
+import { parseFault, type WrittenFault } from '#labs/shared/traced-order/fault-syntax.js';
 
 /** Collects the faults of a command line. */
 export function faultArgument(text: string, before: readonly WrittenFault[] = []): readonly WrittenFault[] {

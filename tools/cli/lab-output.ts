@@ -1,8 +1,8 @@
 import { Option } from 'commander';
-import type { LabEvent } from '#labs/lab.js';
+import type { LabEvent } from '#labs/shared/lab.js';
 import { progress } from './explain-order.js';
-import type { AnyLabTexts } from './reports/lab-texts.js';
-import { describeEarlyEnd, isEarlyEnd, renderEvent } from './reports/render-event.js';
+import type { AnyLabTexts } from '#labs/shared/report/lab-report.js';
+import { describeEarlyEnd, isEarlyEnd, renderEvent } from '#labs/shared/report/render-event.js';
 import { clearStatus, showStatus } from './status-line.js';
 
 export function eventsOption(): Option {

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { faultForm, type WrittenFault } from '#labs/commit/fault-syntax.js';
+import { faultForm, type WrittenFault } from '#labs/shared/traced-order/fault-syntax.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import { faultArgument } from './fault-argument.js';
 import { duration, type ShopOptions } from './options.js';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
-import { EchoClient } from '#labs/io/echo-client.js';
+import { EchoClient } from '#labs/shared/echo/echo-client.js';
 import { EchoServer } from '#labs/io/echo-server.js';
 import type { ModelName } from '#labs/io/io-models.js';
 import { findServer } from '#launcher/system/find-server.js';

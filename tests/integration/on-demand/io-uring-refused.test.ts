@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
-import type { IoResult } from '#labs/io/io-lab.js';
+import type { IoResult } from '#labs/io/lab.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
 /** Forbids io_uring_setup to this process and its children, as containers do, and then runs a command. */

@@ -4,12 +4,12 @@ import { ruledOut } from '#protocols/consistency/guarantees.js';
 
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { consistencyLab } from '#labs/consistency/consistency-lab.js';
+import { consistencyLab } from '#labs/consistency/lab.js';
 import { reportOf, type ConsistencyReport } from '#labs/consistency/consistency-report.js';
 import { withCleanup } from '#hosts/cleanup.js';
-import { consistencyTexts } from '#cli/reports/consistency-texts.js';
-import { labEntry } from '#cli/reports/lab-texts.js';
-import { renderEvent } from '#cli/reports/render-event.js';
+import { consistencyTexts } from '#labs/consistency/report.js';
+import { labEntry } from '#labs/shared/report/lab-report.js';
+import { renderEvent } from '#labs/shared/report/render-event.js';
 import { Experiment } from '#labs/consistency/experiment.js';
 import { holdReplicaLag, replicaNames } from '#labs/consistency/replica-lag.js';
 import type { ShopHistory } from '#labs/consistency/shop-history.js';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { LabHost } from '#hosts/lab-host.js';
-import { ioLab, type IoEvent } from '#labs/io/io-lab.js';
+import { ioLab, type IoEvent } from '#labs/io/lab.js';
 import { modelNames, type ModelName } from '#labs/io/io-models.js';
 
 const host = { defer: () => undefined } as unknown as LabHost;

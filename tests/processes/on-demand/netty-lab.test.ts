@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { LabHost } from '#hosts/lab-host.js';
-import { nettyLab } from '#labs/netty/netty-lab.js';
+import { nettyLab } from '#labs/netty/lab.js';
 
 const host = { defer: () => undefined } as unknown as LabHost;
 

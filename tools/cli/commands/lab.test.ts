@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 
 import { capabilities } from '#hosts/lab-host.js';
-import type { LabEvent } from '#labs/lab.js';
+import type { LabEvent } from '#labs/shared/lab.js';
 import { labs } from '../labs.js';
 import { main } from '../main.js';
 import { listLabs } from '../reports/lab-list.js';
-import { renderEvent } from '../reports/render-event.js';
+import { renderEvent } from '#labs/shared/report/render-event.js';
 
 const output: Record<'stdout' | 'stderr', string> = { stdout: '', stderr: '' };
 

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { withCleanup } from '#hosts/cleanup.js';
-import type { LabEvent } from '#labs/lab.js';
+import type { LabEvent } from '#labs/shared/lab.js';
 import { loadParams } from '#hosts/load/load-params.js';
-import { runLab } from '#labs/run-lab.js';
+import { runLab } from '#labs/shared/run-lab.js';
 import { stateArgument } from '#launcher/state/state-folder.js';
 import { invariant } from '#protocols/assert.js';
 import { describeIssue, labOptions } from '../lab-options.js';
@@ -12,12 +12,12 @@ import { openHost } from '../open-host.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { describeLabs, listLabs } from '../reports/lab-list.js';
-import type { LabEntry } from '../reports/lab-texts.js';
+import type { LabEntry } from '#labs/shared/report/lab-report.js';
 import { loadTexts } from '../reports/load-text.js';
-import { addEchoServer } from './echo-server.js';
+import { addEchoServer } from '#labs/io/commands.js';
 import { defineLoad } from './load.js';
-import { addRmiCommands } from './rmi.js';
-import { addRpcCall } from './rpc.js';
+import { addRmiCommands } from '#labs/rmi/commands.js';
+import { addRpcCall } from '#labs/rpc/commands.js';
 
 interface LabOptions extends ShopOptions {
   readonly events?: true;

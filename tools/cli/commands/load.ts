@@ -14,7 +14,7 @@ import { judgeLoad, SecondsReport, type LoadEvent } from '#hosts/load/load-event
 import { loadInCluster, maxPods } from '#hosts/load/load-in-cluster.js';
 import { loadParams, maxRate } from '#hosts/load/load-params.js';
 import { useStrategy } from '#hosts/load/use-strategy.js';
-import { verdictOf, type RunEvent } from '#labs/run-lab.js';
+import { verdictOf, type RunEvent } from '#labs/shared/run-lab.js';
 import { defaultMaxP99Ms } from '#load/capacity-search.js';
 import { arrivalKinds, maxClients, type LoadPlan } from '#load/load-plan.js';
 import { errorCount, type LoadResult } from '#load/load-result.js';

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { Capability } from '#hosts/lab-host.js';
 import { alignColumns } from '#pictures/text-table.js';
-import type { LabEntry } from './lab-texts.js';
-import { describeMissing } from './render-event.js';
+import type { LabEntry } from '#labs/shared/report/lab-report.js';
+import { describeMissing } from '#labs/shared/report/render-event.js';
 
 /** A lab, or another run with parameters and steps. */
 export interface ListedEntry {

@@ -4,7 +4,7 @@ import { cacheProtectionNames } from '#contract/control/settings.js';
 import { clockOffsetRange } from '#contract/faults/disturbance.js';
 import { parseOffset } from '#input/clock-offset.js';
 import { plainName } from '#input/names.js';
-import { parseFault } from '#labs/commit/fault-syntax.js';
+import { parseFault } from '#labs/shared/traced-order/fault-syntax.js';
 import { maxPods } from '#hosts/load/load-in-cluster.js';
 import { arrivalKinds, maxClients } from '#load/load-plan.js';
 import { retryKeys, retryLimits } from '#load/retry-policy.js';

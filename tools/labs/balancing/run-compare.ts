@@ -9,7 +9,7 @@ import type { UpstreamServer } from '#nginx/upstream.js';
 import { clientAddress, type LoadPlan, type RequestKind } from '#load/load-plan.js';
 import type { LoadResult } from '#load/load-result.js';
 import { runLoad } from '#load/run-load.js';
-import type { Step } from '../lab.js';
+import type { Step } from '../shared/lab.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
 import { BackEnds } from './back-ends.js';
 import type { Balancer } from './balancer.js';

@@ -1,5 +1,5 @@
 import { allProtections, type CacheProtection, type SettingsChange } from '#contract/control/settings.js';
-import type { Count } from '../lab.js';
+import type { Count } from '../shared/lab.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
 import { attacks, visit, type AttackName, type AttackParts } from './attacks.js';
 import { readCounts, since, type Counts } from './inventory-metrics.js';

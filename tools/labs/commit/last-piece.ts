@@ -6,7 +6,7 @@ import type { PlacedOrder } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
 import { productSchema } from '#contract/inventory/products.js';
-import type { Verdict } from '../lab.js';
+import type { Verdict } from '../shared/lab.js';
 
 /** `unexpected`: the protocols whose act did not show what the scenario claims. */
 export type IsolationVerdict = Verdict<'isolation', { readonly unexpected: readonly string[] }>;

@@ -3,9 +3,9 @@ import { invariant } from '#protocols/assert.js';
 
 import type { PlacedOrder, CustomerSession } from '#client/customer-session.js';
 import type { FrontDoorClient } from '#client/front-door-client.js';
-import { parseFault, type WrittenFault } from './fault-syntax.js';
+import { parseFault, type WrittenFault } from '../shared/traced-order/fault-syntax.js';
 import { untilPieceIsHeld } from './last-piece.js';
-import { traceOrder, type OrderParts, type TracedOrder } from './trace-order.js';
+import { traceOrder, type OrderParts, type TracedOrder } from '../shared/traced-order/trace-order.js';
 import type { Act, Scenario } from './commit-scenarios.js';
 
 export interface PerformedAct extends TracedOrder {

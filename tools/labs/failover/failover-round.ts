@@ -1,6 +1,6 @@
 import type { LabHost, ServerFault } from '#hosts/lab-host.js';
-import { awaitStep } from '../lab-timeout.js';
-import type { Step } from '../lab.js';
+import { awaitStep } from '../shared/lab-timeout.js';
+import type { Step } from '../shared/lab.js';
 import { completeCluster, nextPrimary } from '#hosts/observe/complete-cluster.js';
 import type { OrderWriters } from '#hosts/observe/order-writers.js';
 import { maxWriteGap } from '#hosts/observe/write-gap.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ForkedProcess } from '#hosts/forked-process.js';
 import { maxPoolThreads } from './io-models.js';
-import type { ServerStart, Usage } from './server-messages.js';
+import type { ServerStart, Usage } from '../shared/echo/server-messages.js';
 
 const ioServer = join(import.meta.dirname, 'server-process.js');
 

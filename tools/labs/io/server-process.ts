@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { ModelName, Refusal } from './io-models.js';
-import { answerLab } from './answer-lab.js';
-import { Refused } from './libc.js';
+import { answerLab } from '../shared/echo/answer-lab.js';
+import { Refused } from '../shared/echo/libc.js';
 import { serveByNode } from './models/node.js';
 import { serveByThreadPool } from './models/thread-pool.js';
-import type { Accepted, ServerStart, ThreadPlan } from './server-messages.js';
+import type { Accepted, ServerStart, ThreadPlan } from '../shared/echo/server-messages.js';
 
 const [, , name = 'node', portText = '0'] = process.argv;
 const model = name as ModelName;

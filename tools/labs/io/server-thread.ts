@@ -1,12 +1,12 @@
 // A thread of an echo server. It blocks in system calls, so its own event loop never turns.
 import { parentPort, workerData } from 'node:worker_threads';
-import { loadLibc, Refused, type Libc } from './libc.js';
+import { loadLibc, Refused, type Libc } from '../shared/echo/libc.js';
 import { acceptConnections, serveOneConnection } from './models/blocking.js';
 import { serveByBusyPolling } from './models/busy-poll.js';
 import { serveByEpoll } from './models/epoll.js';
 import { serveByIoUring } from './models/io-uring.js';
 import { serveByPoll } from './models/poll.js';
-import type { Accepted, ServerStart, ThreadModel, ThreadPlan } from './server-messages.js';
+import type { Accepted, ServerStart, ThreadModel, ThreadPlan } from '../shared/echo/server-messages.js';
 import { listenOnLoopback, SOCK_NONBLOCK, type Listener } from './sockets.js';
 
 const tell = (message: ServerStart | Accepted): void => parentPort?.postMessage(message);

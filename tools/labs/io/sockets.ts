@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { demand, type Libc } from './libc.js';
+import { demand, type Libc } from '../shared/echo/libc.js';
 
 /** Numbers of Linux. */
 const [AF_INET, SOCK_STREAM, SOL_SOCKET, SO_REUSEADDR] = [2, 1, 1, 2];

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { EchoConnection } from '../io/echo-connection.js';
+import type { EchoConnection } from '../shared/echo/echo-connection.js';
 import type { EventLoop } from './loop-models.js';
 import { messageWithWork } from './message-work.js';
 

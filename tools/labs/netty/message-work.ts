@@ -1,4 +1,4 @@
-import { newMessage } from '../io/echo-connection.js';
+import { newMessage } from '../shared/echo/echo-connection.js';
 
 /** The first four bytes of a message are the time for which it occupies a thread. */
 export function messageWithWork(us: number): Buffer {

@@ -1,7 +1,7 @@
 // A client of the lab, in its own process: it calls the server, and keeps its reference until the lab ends it.
-import { RmiClient } from '#jrmp/rmi-client.js';
-import { stubOf } from '#jrmp/remote-reference.js';
-import { RmiServer } from '#jrmp/rmi-server.js';
+import { RmiClient } from './jrmp/rmi-client.js';
+import { stubOf } from './jrmp/remote-reference.js';
+import { RmiServer } from './jrmp/rmi-server.js';
 import type { ClientOrder, ClientReport } from './client-messages.js';
 import { declarations } from './shared-objects.js';
 

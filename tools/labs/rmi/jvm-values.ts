@@ -1,4 +1,4 @@
-import type { JmxConnection } from '#jrmp/jmx.js';
+import type { JmxConnection } from './jrmp/jmx.js';
 
 /** The state of a running JVM. Bytes, milliseconds, and shares of all cores. */
 export interface JvmValues {

@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import type { RmiEvent } from '#jrmp/rmi-events.js';
+import type { RmiEvent } from './jrmp/rmi-events.js';
 
 /** Detects when the server releases the reference of a client. */
 export class Releases {

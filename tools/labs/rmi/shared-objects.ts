@@ -1,5 +1,5 @@
-import type { RmiClient } from '#jrmp/rmi-client.js';
-import type { RmiServer } from '#jrmp/rmi-server.js';
+import type { RmiClient } from './jrmp/rmi-client.js';
+import type { RmiServer } from './jrmp/rmi-server.js';
 
 /** The Java interfaces of the objects, as a client declares them. All classes are in the default package. */
 export const declarations = {

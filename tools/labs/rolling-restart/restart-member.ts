@@ -2,8 +2,8 @@ import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import type { ListedMember, ListedMembers } from '#contract/membership/listed-members.js';
 import type { LabHost } from '#hosts/lab-host.js';
-import { awaitStep } from '../lab-timeout.js';
-import type { Step } from '../lab.js';
+import { awaitStep } from '../shared/lab-timeout.js';
+import type { Step } from '../shared/lab.js';
 import { waitForView } from '#hosts/front-door-view.js';
 
 interface Server {

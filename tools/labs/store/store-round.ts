@@ -2,8 +2,8 @@ import { listStoreMembers, type ListedStoreMember } from '#client/store-members.
 import { checkLinearizability } from '#protocols/consistency/linearizability.js';
 import type { LabHost, StoreFault } from '#hosts/lab-host.js';
 import type { StepWait } from '#hosts/observe/lab-event.js';
-import { awaitStep } from '../lab-timeout.js';
-import type { Step } from '../lab.js';
+import { awaitStep } from '../shared/lab-timeout.js';
+import type { Step } from '../shared/lab.js';
 import { maxWriteGap } from '#hosts/observe/write-gap.js';
 import type { StoreTraffic } from './store-traffic.js';
 

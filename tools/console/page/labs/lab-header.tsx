@@ -1,6 +1,6 @@
 import { translations } from '../shell/language.js';
 import { Link } from '../shell/link.js';
-import type { AnyLabTexts } from './lab-texts.js';
+import type { AnyLabTexts } from '#labs/shared/texts/lab-texts.js';
 
 const texts = translations({ all: 'All labs' }, { all: '全部专题' });
 

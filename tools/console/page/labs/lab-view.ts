@@ -1,7 +1,7 @@
 import type { FunctionComponent } from 'preact';
 import type { RunEvent } from '#contract/console/runs.js';
-import type { LabEvent } from '#labs/lab.js';
-import type { AnyLabTexts } from './lab-texts.js';
+import type { LabEvent } from '#labs/shared/lab.js';
+import type { AnyLabTexts } from '#labs/shared/texts/lab-texts.js';
 
 export interface PictureProps {
   readonly events: readonly RunEvent[];

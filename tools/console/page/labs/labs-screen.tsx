@@ -12,7 +12,7 @@ const texts = translations(
 );
 
 const HeartbeatSimulation = lazy(
-  async () => (await import('./heartbeat/heartbeat-simulation.js')).HeartbeatSimulation,
+  async () => (await import('#labs/heartbeat/view/heartbeat-simulation.js')).HeartbeatSimulation,
 );
 
 export function Screen() {

@@ -3,7 +3,7 @@ import type { InvariantsVerdict } from '#hosts/observe/invariants.js';
 import { describeNeed } from '../runs/run-controls.js';
 import { brokenOf } from '../shell/invariants.js';
 import { translations } from '../shell/language.js';
-import type { AnyLabTexts } from './lab-texts.js';
+import type { AnyLabTexts } from '#labs/shared/texts/lab-texts.js';
 import { wordsOf } from '#pictures/code-as-words.js';
 
 const texts = translations(

@@ -1,4 +1,4 @@
-import type { Libc } from '../libc.js';
+import type { Libc } from '../../shared/echo/libc.js';
 import { echoOnce, type Listener } from '../sockets.js';
 
 /** One thread waits for new connections, and hands each to a thread of its own. */

@@ -1,4 +1,4 @@
-import type { Libc } from '../libc.js';
+import type { Libc } from '../../shared/echo/libc.js';
 import { acceptAll, echoOnce, type Listener } from '../sockets.js';
 
 /** Non-blocking calls without a selector: the loop tries to read each connection again and again. */

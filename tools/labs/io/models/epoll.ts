@@ -1,4 +1,4 @@
-import { demand, type Libc } from '../libc.js';
+import { demand, type Libc } from '../../shared/echo/libc.js';
 import { acceptAll, echoOnce, type Listener } from '../sockets.js';
 
 const [EPOLL_CTL_ADD, EPOLLIN] = [1, 1];

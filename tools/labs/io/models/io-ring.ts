@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { demand, type Libc } from '../libc.js';
+import { demand, type Libc } from '../../shared/echo/libc.js';
 
 /** Numbers of the two system calls, which all processors share. */
 const [setupNumber, enterNumber] = [425, 426];

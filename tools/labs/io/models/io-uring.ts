@@ -1,4 +1,4 @@
-import type { Libc } from '../libc.js';
+import type { Libc } from '../../shared/echo/libc.js';
 import type { Listener } from '../sockets.js';
 import { IoRing, operations } from './io-ring.js';
 

@@ -1,4 +1,4 @@
-import { loadReadInPool } from '../libc.js';
+import { loadReadInPool } from '../../shared/echo/libc.js';
 import { listenOnLoopback, type Listener } from '../sockets.js';
 
 /**

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { observePaxos } from '#simulator/paxos/observe.js';
 import { newPaxosGroup } from '#simulator/paxos/run-act.js';
 import { paxosActs } from '#simulator/paxos/scenarios.js';
-import { runProcesses } from '../../group/run-processes.js';
+import { runProcesses } from '../../shared/group/run-processes.js';
 import { Cleanup } from '#hosts/cleanup.js';
 
 const cleanup = new Cleanup();

@@ -1,6 +1,6 @@
 import type { LoadEvent } from '#hosts/load/load-events.js';
 import type { loadParams } from '#hosts/load/load-params.js';
-import { labTexts, whole } from '../lab-texts.js';
+import { labTexts, whole } from '#labs/shared/texts/lab-texts.js';
 import { describeReason } from './reason-texts.js';
 
 export const loadTexts = labTexts<typeof loadParams, LoadEvent>(

@@ -1,0 +1,74 @@
+import type { ActiveActiveEvent, activeActiveLab, ActiveActiveResult } from './lab.js';
+import type { MergeAct } from './merge-act.js';
+import type { MergeRule } from './merge-rules.js';
+import { counted } from '#pictures/counted.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/report/lab-report.js';
+
+const rules: Readonly<Record<MergeRule, string>> = {
+  'apply-remote': 'the row that arrives last remains',
+  newest: 'the row with the newer time remains',
+  deltas: 'each region counts its own sales, and the stock is computed from both',
+  shares: 'each region sells its share of the stock, and requests more from the other',
+};
+
+export const activeActiveTexts: LabTexts<
+  (typeof activeActiveLab)['params'],
+  ActiveActiveEvent,
+  ActiveActiveResult
+> = {
+  summary: 'sell the same stock in two regions, cut their connection, and merge the writes',
+  params: {
+    rules: 'merge rules',
+    orders: 'orders of one piece, in both regions together',
+    products: 'number of products',
+    pieces: 'pieces of each product',
+    seed: 'seed of the ordered products',
+  },
+  help: `Rules:\n${Object.entries(rules)
+    .map(([name, text]) => `  ${name.padEnd(14)}${text}`)
+    .join('\n')}`,
+  steps: {
+    'start-regions': () => 'starting two PostgreSQL primaries',
+    sell: ({ rule, link }) => `${rule}: selling in both regions, ${describeLink(link)}`,
+  },
+  result: renderResult,
+  verdicts: {
+    rule: ({ rule, forgotten, soldTwice, rejected }) =>
+      `${rule}: ${rules[rule]}. ${describeLosses({ forgotten, soldTwice, rejected })}`,
+  },
+};
+
+function describeLink(link: MergeAct['link']): string {
+  return link === 'cut' ? 'cut, then connected' : 'connected';
+}
+
+function renderResult({ acts }: ActiveActiveResult): string {
+  const header = ['', '', 'sold', 'forgotten', 'sold twice', 'rejected', 'conflicts', 'equal after'];
+  const rows = acts.map(({ rule, link, sold, forgotten, soldTwice, rejected, conflicts, equalAfterMs }) => [
+    rule,
+    describeLink(link),
+    sold.map(whole).join(' + '),
+    ...[forgotten, soldTwice, rejected, conflicts].map(whole),
+    equalAfterMs === null ? 'never' : `${(equalAfterMs / 1_000).toFixed(1)} s`,
+  ]);
+  return alignColumns([header, ...rows]).join('\n');
+}
+
+function describeLosses({
+  forgotten,
+  soldTwice,
+  rejected,
+}: Pick<MergeAct, 'forgotten' | 'soldTwice' | 'rejected'>): string {
+  const parts = [
+    ...(forgotten > 0
+      ? [`${counted(forgotten, 'confirmed sale is', 'confirmed sales are')} missing in the stock`]
+      : []),
+    ...(soldTwice > 0 ? [`${counted(soldTwice, 'piece was', 'pieces were')} sold twice`] : []),
+    ...(rejected > 0
+      ? [`${counted(rejected, 'order was', 'orders were')} rejected although pieces were left`]
+      : []),
+  ];
+  return parts.length === 0 ? 'Nothing was lost.' : `${parts.join(', and ')}.`;
+}

@@ -1,0 +1,100 @@
+import type { BaseEvent, baseLab, BaseResult } from './lab.js';
+import type { Ending, KindSummary, Summary } from './tally.js';
+import { counted } from '#pictures/counted.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { describeInvariants } from '#pictures/describe-verdict.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/report/lab-report.js';
+
+export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResult> = {
+  summary: 'overload the shop, with and without load shedding, and count responses in time',
+  params: {
+    seconds: 'duration of each load',
+    factor: 'load as a multiple of the capacity',
+    deadline: 'time after which a response is too late',
+    pages: 'product pages for each order',
+  },
+  steps: {
+    'open-accounts': ({ customers }) =>
+      `${counted(customers, 'customer opens', 'customers open')} an account`,
+    'warm-up': ({ seconds }) => `warming up for ${seconds} s, then searching for the capacity`,
+    'measure-capacity': ({ perSecond, seconds }) =>
+      `${whole(perSecond)} requests per second, which is the capacity, ${seconds} s`,
+    overload: ({ perSecond, seconds }) =>
+      `${whole(perSecond)} requests per second without load shedding, ${seconds} s`,
+    'overload-with-shedding': ({ perSecond, seconds }) =>
+      `${whole(perSecond)} requests per second with load shedding, ${seconds} s`,
+    rest: () => 'waiting until the shop has finished its work',
+    'no-rest': ({ afterSeconds }) =>
+      `the shop is still busy after ${afterSeconds} s: this disturbs the next figures`,
+  },
+  result: renderLoads,
+  json: ({ verdict }) => ({
+    brokenLaws: (verdict?.laws ?? []).filter(({ ok }) => !ok).map(({ name }) => name),
+  }),
+  verdicts: {
+    goodput: ({ orders }) =>
+      `Under overload the shop kept ${percent(orders.without)} of its order throughput without load shedding, ` +
+      `and ${percent(orders.with)} with it.`,
+    invariants: describeInvariants,
+  },
+};
+
+/** A column for each load. */
+function renderLoads(result: BaseResult): string {
+  const { deadlineMs, capacity, observed } = result;
+  const columns = [capacity, result.without, result.with];
+  const rowsOf = (kind: 'order' | 'page', title: string): string[][] => {
+    const row = (name: string, ending: Ending): string[] => [
+      `  ${name}`,
+      ...columns.map(({ [kind]: one }) => whole(one.perSecond[ending])),
+    ];
+    return [
+      [title, ...columns.map(({ [kind]: one }) => whole(one.offeredPerSecond))],
+      row('good', 'good'),
+      kind === 'page' ? row('good, from the cache', 'degraded') : row('PENDING', 'pending'),
+      row('rejected', 'refused'),
+      row('failed', 'failed'),
+      row('too late', 'timeout'),
+      ['  p50, p99 of the good', ...columns.map(({ [kind]: one }) => latencies(one))],
+      [
+        '  p99 of a rejection',
+        ...[capacity, result.without, observed].map(({ [kind]: one }) => ms(one.refusalP99Ms)),
+      ],
+    ];
+  };
+  // The load generator has a highest rate, and can fall behind. So the factor may be lower than the one asked for.
+  const factorOf = (load: Summary): string => (offeredOf(load) / Math.max(1, offeredOf(capacity))).toFixed(1);
+  const rows = [
+    [
+      'per second',
+      'at capacity',
+      `${factorOf(result.without)} × without`,
+      `${factorOf(result.with)} × with shedding`,
+    ],
+    ...rowsOf('order', 'orders'),
+    ...rowsOf('page', 'product pages'),
+  ];
+  return [
+    ...alignColumns(rows, 'right'),
+    '',
+    `Good is a response within ${deadlineMs} ms.`,
+    `The order throughput is ${whole(result.orderThroughput)} good orders per second, measured without any pages.`,
+  ].join('\n');
+}
+
+function offeredOf({ order, page }: Summary): number {
+  return order.offeredPerSecond + page.offeredPerSecond;
+}
+
+function latencies({ p50Ms, p99Ms, goodputPerSecond }: KindSummary): string {
+  return goodputPerSecond === 0 ? '-' : `${ms(p50Ms)}, ${ms(p99Ms)}`;
+}
+
+function ms(value: number | undefined): string {
+  return value === undefined ? '-' : `${Math.round(value)} ms`;
+}
+
+function percent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}

@@ -1,0 +1,70 @@
+import type { Contradiction, LinearizableEvent, linearizableLab, LinearizableResult } from './lab.js';
+import { maxHistoryMib, type HistoryNote } from './read-history.js';
+import { counted } from '#pictures/counted.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/report/lab-report.js';
+
+const noteTexts: Readonly<Record<HistoryNote, string>> = {
+  'sorted-by-time':
+    '! The lines are not in the order of their times. They were sorted, which assumes that all times come from one clock.',
+  'faults-skipped': 'Lines about faults (process "nemesis") were skipped.',
+};
+
+export const linearizableTexts: LabTexts<
+  (typeof linearizableLab)['params'],
+  LinearizableEvent,
+  LinearizableResult
+> = {
+  summary: 'decide whether a recorded history of a register is linearizable',
+  params: { history: 'file with one JSON object a line, or with a JSON array of them' },
+  help: `Format:
+  {"process": 0, "type": "invoke", "f": "write", "value": 3}
+  {"process": 1, "type": "invoke", "f": "cas", "value": [3, 4]}
+  {"process": 0, "type": "ok", "f": "write", "value": 3}
+type is invoke, ok, fail or info (the outcome is unknown). f is read, write or cas. With a field "key", each key is a
+register of its own. The value is null before the first write. The events are in the order of time, or each has a
+field "time". The file may have up to ${maxHistoryMib} MiB.
+
+Exit code: 0 linearizable, 1 not linearizable, 2 unknown`,
+  steps: {
+    'read-history': ({ history }) => `reading ${history}`,
+    search: ({ operations }) => `searching an order of ${counted(operations, 'operation')}`,
+  },
+  result: ({ keys, operations, steps, notes }) =>
+    notes.map((note) => `${noteTexts[note]}\n`).join('') +
+    (operations === 0
+      ? ''
+      : `${counted(operations, 'operation')}${keys === 1 ? '' : ` on ${whole(keys)} keys`}, ${counted(steps, 'step')} of the search`),
+  verdicts: {
+    linearizable: () => 'linearizable: the operations have an order that explains every result.',
+    'not-linearizable': describeContradiction,
+    unknown: ({ reason }) => `unknown: ${reason}`,
+  },
+};
+
+function describeContradiction({
+  lines: [from, to],
+  process,
+  possible,
+  ...operation
+}: Contradiction): string {
+  const values = possible.map(String).join(' or ');
+  return [
+    'not linearizable: no order of the operations explains every result.',
+    `  Lines ${from} to ${to}: process ${process} ${describeOperation(operation)}.`,
+    `  All results before this one need the value ${values} at that time.`,
+  ].join('\n');
+}
+
+function describeOperation({
+  f,
+  value,
+  expected,
+  outcome,
+}: Pick<Contradiction, 'f' | 'value' | 'expected' | 'outcome'>): string {
+  if (f === 'read') return `read ${value}`;
+  if (f === 'write') return `wrote ${value}`;
+  return outcome === 'failed'
+    ? `did not find ${expected}, and left the value unchanged`
+    : `found ${expected}, and replaced it by ${value}`;
+}

@@ -1,0 +1,62 @@
+import type { LoopModel } from './loop-models.js';
+import type { MeasuredThreads, NettyEvent, nettyLab, NettyResult } from './lab.js';
+import { counted } from '#pictures/counted.js';
+import { alignColumns } from '#pictures/text-table.js';
+import { tenth, whole } from '#pictures/figures.js';
+import { describeEchoes, describeRefusal } from '../io/report.js';
+import type { LabTexts } from '../shared/report/lab-report.js';
+
+const models: Readonly<Record<LoopModel, string>> = {
+  one: 'one event loop, which also does the work',
+  pool: 'one event loop, and two threads for the work',
+  groups: 'a boss that accepts connections, and two event loops that serve them',
+};
+
+export const nettyTexts: LabTexts<(typeof nettyLab)['params'], NettyEvent, NettyResult> = {
+  summary: "compare Netty's thread models, and block one thread",
+  params: {
+    models: 'thread models',
+    work: 'work of each message',
+    block: 'work of the message that blocks a thread',
+    connections: 'open connections',
+    seconds: 'duration of each measurement',
+  },
+  help: `Models:\n${Object.entries(models)
+    .map(([name, text]) => `  ${name.padEnd(8)}${text}`)
+    .join('\n')}`,
+  steps: {
+    measure: ({ model }) => `measuring ${model}: ${models[model]}`,
+    block: ({ model }) => `blocking a thread of ${model}`,
+  },
+  result: renderResult,
+  verdicts: {
+    echoes: describeEchoes,
+    blocked: ({ model, blockMs, sameLoopMs, otherLoopsMs }) =>
+      `${model}: while a message took ${blockMs} ms, the slowest 1 % of the others on its event loop waited ${whole(sameLoopMs)} ms` +
+      (otherLoopsMs === undefined ? '.' : `, and ${whole(otherLoopsMs)} ms on the other loop.`),
+  },
+};
+
+/** A column for each model. */
+function renderResult({ measured, refused, workUs, cores }: NettyResult): string {
+  const row = (title: string, cell: (one: MeasuredThreads) => string): string[] => [
+    title,
+    ...measured.map(cell),
+  ];
+  return [
+    ...alignColumns(
+      [
+        row(`${workUs} µs of work for each message`, ({ model }) => model),
+        row('messages per second', ({ echoes, ms }) => whole((1_000 * echoes) / ms)),
+        row('CPU for a message, µs', ({ cpuUs }) => tenth(cpuUs)),
+        row('connections of each event loop', ({ loops }) =>
+          loops.map(({ connections }) => connections).join(' + '),
+        ),
+        row('threads of the event loops', ({ loops }) => loops.map(({ thread }) => thread).join(' + ')),
+      ],
+      'right',
+    ),
+    ...refused.map(({ model, refusal }) => `- ${model}: ${describeRefusal(refusal)}`),
+    `${counted(cores, 'core')}: more threads than cores bring no more messages.`,
+  ].join('\n');
+}

@@ -1,0 +1,126 @@
+import {
+  overloadCallers,
+  type OverloadLayer,
+  type Outcomes,
+  patienceMs,
+  type Replies,
+  type ReplyLayer,
+  workMs,
+} from './layers.js';
+import type { RpcEvent, rpcLab, RpcResult } from './lab.js';
+import type { StepTimes, TransportName } from './steps.js';
+import { counted } from '#pictures/counted.js';
+import { renderTable } from '#pictures/text-table.js';
+import { tenth, whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/report/lab-report.js';
+
+const layers: Readonly<Record<ReplyLayer | OverloadLayer, string>> = {
+  text: 'bare text',
+  frames: '+ frames',
+  ids: '+ ids',
+  deadline: `+ deadline of ${patienceMs} ms`,
+  cancel: '+ cancel',
+  'not-begun': '+ not begun',
+};
+const transports: Readonly<Record<TransportName, string>> = { rpc: 'RPC', grpc: 'gRPC', http: 'HTTP' };
+const steps = [
+  'the caller calls the stub',
+  'arguments to bytes',
+  'through sockets to the server',
+  'bytes to arguments',
+  'the stub calls the method',
+  'the method runs',
+  'result to bytes',
+  'through sockets to the client',
+  'bytes to result',
+  'the caller continues',
+];
+
+export const rpcTexts: LabTexts<(typeof rpcLab)['params'], RpcEvent, RpcResult> = {
+  summary: 'repair a simple RPC protocol layer by layer, and time the ten steps of a call',
+  params: {
+    layers: 'run only the layers',
+    steps: 'time only the steps',
+    callers: 'callers that share one connection',
+    seconds: 'duration of each overload',
+    pause: 'time for which the overloaded server is stopped',
+    argument: 'size of the argument in the timed calls',
+    work: 'duration of the method in the timed calls',
+  },
+  help:
+    'No shop is needed: all clients and servers are processes of the lab, on loopback. A call\n' +
+    'that is "not begun" has no effect, and can be retried. After an unknown outcome, retry idempotent calls only.',
+  steps: {
+    'share-connection': ({ layer }) => `sharing a connection: ${layers[layer]}`,
+    overload: ({ layer }) => `overloading the server: ${layers[layer]}`,
+    'time-steps': ({ transport }) => `timing the steps of ${transports[transport]}`,
+  },
+  result: ({ replies, outcomes, steps: times }) =>
+    [
+      ...(replies.length === 0 ? [] : [renderReplies(replies)]),
+      ...(outcomes.length === 0 ? [] : [renderOutcomes(outcomes)]),
+      ...(times.length === 0 ? [] : [renderSteps(times)]),
+      '',
+    ].join('\n\n'),
+  verdicts: {
+    replies: ({ first, last }) =>
+      `${whole(first.correct)} of ${whole(first.calls)} calls got their own reply with bare text, and ${whole(last.correct)} with frames and ids.`,
+    doubt: ({ before, after }) =>
+      `Unknown outcomes under overload: ${whole(before)} with a deadline alone, ${whole(after)} with "not begun".`,
+    effects: ({ ok, falseFailures, falseSuccesses }) =>
+      ok
+        ? 'No call that was reported as not begun has an effect, and no success lacks one.'
+        : `${counted(falseFailures, 'call that was reported as not begun has', 'calls that were reported as not begun have')} an effect, and ${counted(falseSuccesses, 'success lacks', 'successes lack')} one.`,
+    steps: ({ totalsUs }) =>
+      `A call takes ${whole(totalsUs.rpc)} µs over the RPC, ${whole(totalsUs.http)} µs over HTTP and ${whole(totalsUs.grpc)} µs over gRPC.`,
+  },
+};
+
+function renderReplies(replies: readonly Replies[]): string {
+  const callers = replies[0]?.callers ?? 0;
+  return renderTable(
+    [
+      `${counted(callers, 'caller shares', 'callers share')} a connection`,
+      'own reply',
+      'wrong reply',
+      'no reply',
+    ],
+    replies.map(({ layer, correct, wrong, unanswered }) => [
+      layers[layer],
+      ...[correct, wrong, unanswered].map(whole),
+    ]),
+  );
+}
+
+function renderOutcomes(outcomes: readonly Outcomes[]): string {
+  return renderTable(
+    [
+      `${counted(overloadCallers, 'caller')}, ${1_000 / workMs} calls/s possible`,
+      ...['success', 'not begun', 'unknown', 'useless work', 'half wait'],
+    ],
+    outcomes.map(({ layer, success, notBegun, unknown, wasted, p50Ms }) => [
+      layers[layer],
+      ...[success, notBegun, unknown, wasted].map(whole),
+      `${whole(p50Ms)} ms`,
+    ]),
+  );
+}
+
+const maxBarLength = 12;
+
+/** A column for each transport, with bars on one scale. */
+function renderSteps(times: readonly StepTimes[]): string {
+  const maxUs = Math.max(...times.flatMap(({ stepsUs }) => stepsUs));
+  const bar = (us: number): string =>
+    '█'.repeat(Math.round((maxBarLength * us) / maxUs)).padEnd(maxBarLength);
+  return renderTable(
+    ['Steps of a call, in µs', ...times.flatMap(({ transport }) => [transports[transport], ''])],
+    [
+      ...steps.map((name, step) => [
+        `${String(step + 1).padStart(2)} ${name}`,
+        ...times.flatMap(({ stepsUs }) => [tenth(stepsUs[step] ?? 0), bar(stepsUs[step] ?? 0)]),
+      ]),
+      ['   total', ...times.flatMap(({ totalUs }) => [tenth(totalUs), ''])],
+    ],
+  );
+}

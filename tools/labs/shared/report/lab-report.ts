@@ -1,0 +1,65 @@
+import type { z } from 'zod';
+import type { Lab, LabEvent } from '../lab.js';
+
+type OfKind<Event extends LabEvent, Kind extends LabEvent['kind']> = Extract<Event, { readonly kind: Kind }>;
+/** A text for each code of the union: a missing one does not compile. */
+type TextOfEach<Event extends LabEvent> = {
+  readonly [Code in Event['code']]: (event: Extract<Event, { readonly code: Code }>) => string;
+};
+
+/** The output of --list, without and with --json. */
+interface Choices {
+  readonly text: string;
+  readonly json: readonly object[];
+}
+
+/** The English texts of a lab. */
+export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent, Result extends object> {
+  /** Begins with a verb: the help of the command. */
+  readonly summary: string;
+  readonly params: { readonly [Name in keyof z.output<Params>]-?: string };
+  /** Printed after the options in the help. */
+  readonly help?: string;
+  /** Printed by --list: the choices in detail. */
+  readonly list?: () => Choices;
+  readonly steps: TextOfEach<OfKind<Event, 'step'>>;
+  /** Printed before the first act. */
+  readonly heading?: (params: z.output<Params>) => string;
+  /** Printed at the end of each act; without it, the result shows all of them. */
+  readonly act?: (act: OfKind<Event, 'act'>) => string;
+  /** Empty if the acts show everything. */
+  readonly result: (result: Result) => string;
+  /** Fields that --json has in addition to those of the result. */
+  readonly json?: (result: Result) => object;
+  /** A page with plots: the option --html. */
+  readonly page?: (result: Result) => string;
+  readonly verdicts: TextOfEach<OfKind<Event, 'verdict'>>;
+}
+
+/** The texts of any lab. */
+export interface AnyLabTexts {
+  readonly summary: string;
+  readonly params: Readonly<Record<string, string>>;
+  readonly help?: string;
+  readonly list?: () => Choices;
+  readonly steps: Readonly<Record<string, (event: LabEvent) => string>>;
+  readonly heading?: (params: object) => string;
+  readonly act?: (act: LabEvent) => string;
+  readonly result: (result: object) => string;
+  readonly json?: (result: object) => object;
+  readonly page?: (result: object) => string;
+  readonly verdicts: Readonly<Record<string, (event: LabEvent) => string>>;
+}
+
+export interface LabEntry {
+  readonly lab: Lab<z.ZodObject, LabEvent, object>;
+  readonly texts: AnyLabTexts;
+}
+
+/** Checks that the texts belong to the lab. The result has no type parameters, so that labs fit in one list. */
+export function labEntry<Params extends z.ZodObject, Event extends LabEvent, Result extends object>(
+  lab: Lab<Params, Event, Result>,
+  texts: LabTexts<Params, Event, Result>,
+): LabEntry {
+  return { lab, texts } as unknown as LabEntry;
+}

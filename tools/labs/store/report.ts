@@ -1,0 +1,56 @@
+import type { StoreLabEvent, StoreLabResult, storeLab } from './lab.js';
+import type { StoreRound } from './store-round.js';
+import { counted } from '#pictures/counted.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/report/lab-report.js';
+
+const header = 'round  leader              term  write gap ms  acknowledged  lost  reads  stale registers';
+
+export const storeLabTexts: LabTexts<(typeof storeLab)['params'], StoreLabEvent, StoreLabResult> = {
+  summary: 'break the leader of the replicated store repeatedly, and look for lost writes and stale reads',
+  params: {
+    fault:
+      'kill ends the leader, pause stops it, cut separates it from the other members, disk lets it write to no file',
+    rounds: 'number of faults',
+    clients: 'clients who write and read at the same time; a reader stays at each member besides',
+  },
+  help:
+    'Exit code 1: an acknowledged write was lost, a read was stale, or a round did not end. `cut` needs\n' +
+    '`npx tristate up --network-faults`, and `disk` needs Linux.',
+  steps: {
+    'wait-for-members': ({ round }) => `round ${round}: waiting until all members follow a leader`,
+    'wait-for-writes': ({ round }) => `round ${round}: clients write and read`,
+    'break-leader': ({ round, fault, member }) => `round ${round}: ${fault} ${member}`,
+    'wait-for-leader': ({ round }) => `round ${round}: waiting for another leader`,
+    'wait-for-member': ({ round, member }) => `round ${round}: waiting until ${member} follows`,
+    'check-history': ({ round, operations }) => `round ${round}: checking ${whole(operations)} operations`,
+  },
+  heading: () => header,
+  act: renderRound,
+  result: ({ summary: { medianGapMs, maxGapMs } }) =>
+    `write gap  median ${whole(medianGapMs)} ms, max ${whole(maxGapMs)} ms`,
+  verdicts: {
+    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged writes was lost.`,
+    lost: ({ acknowledged, lost }) =>
+      `${whole(lost)} of ${whole(acknowledged)} acknowledged writes ${lost === 1 ? 'was' : 'were'} lost.`,
+    linearizable: ({ reads }) =>
+      `None of ${whole(reads)} reads was stale: one order of all operations explains each response.`,
+    stale: ({ stale }) =>
+      `${counted(stale, 'register has', 'registers have')} a read that no order of the operations explains.`,
+    unknown: ({ undecided }) =>
+      `${counted(undecided, 'register has', 'registers have')} a history that is too long for a verdict. Use fewer clients.`,
+  },
+};
+
+function renderRound({ round, from, to, term, gapMs, acknowledged, lost, reads, stale }: StoreRound): string {
+  return [
+    String(round).padStart(5),
+    `${from} → ${to}`.padEnd(18),
+    String(term).padStart(4),
+    whole(gapMs).padStart(12),
+    whole(acknowledged).padStart(12),
+    whole(lost).padStart(4),
+    whole(reads).padStart(5),
+    whole(stale).padStart(15),
+  ].join('  ');
+}

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
@@ -20,6 +20,37 @@ const aliasesToSources = {
     ),
 };
 
+/** Returns the folder of each lab in the registry that has the file `view/NAME`. */
+function listLabsWith(name) {
+  const lines = readFileSync(join(root, 'tools/labs/registry.ts'), 'utf8').matchAll(
+    /^export .*'\.\/([\w-]+)\//gm,
+  );
+  return [...lines]
+    .map(([, lab]) => lab)
+    .filter((lab) => existsSync(join(root, 'tools/labs', lab, 'view', name)));
+}
+
+/** An esbuild plugin that generates the module of labs/registered-views.d.ts. */
+const registeredViews = {
+  name: 'registered-views',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'registered-views';
+    const resolveDir = join(root, 'tools/labs');
+    onResolve({ filter: /\/registered-views\.js$/ }, ({ path }) => ({ path, namespace }));
+    onLoad({ filter: /\.js$/, namespace }, () => {
+      const labs = listLabsWith('view.ts');
+      const imports = labs.map(
+        (lab, index) => `import { view as view${index} } from './${lab}/view/view.js';`,
+      );
+      const entries = labs.map((lab, index) => `['${lab}', view${index}]`);
+      return {
+        contents: `${imports.join('')} export const registeredViews = [${entries.join()}];`,
+        resolveDir,
+      };
+    });
+  },
+};
+
 const commonOptions = {
   absWorkingDir: root,
   entryPoints: { page: `${source}/main.tsx`, style: `${source}/page.css`, icon: `${source}/icon.svg` },
@@ -31,7 +62,7 @@ const commonOptions = {
   target: ['es2023', 'chrome120', 'firefox121', 'safari17'],
   jsx: 'automatic',
   jsxImportSource: 'preact',
-  plugins: [aliasesToSources],
+  plugins: [aliasesToSources, registeredViews],
   write: false,
   logLevel: 'silent',
 };
@@ -44,7 +75,6 @@ const sharedModules = [
     (name) => `../parts/${name}.js`,
   ),
   '#labs/shared/view/columns.js',
-  '#labs/heartbeat/texts.js',
   '../labs/lab-header.js',
   '../runs/other-run.js',
   '../shop/basket.js',

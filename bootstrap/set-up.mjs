@@ -140,7 +140,9 @@ const pageFiles = () => [
   ...['.ts', '.tsx', '.css', '.html', '.svg', '.json'].flatMap((ending) =>
     listFiles('tools/console/page', ending),
   ),
-  ...listFiles('tools/labs', '').filter((path) => /\/(view|simulation|texts)\/|texts\.ts$/.test(path)),
+  ...listFiles('tools/labs', '').filter((path) =>
+    /\/(view|simulation|texts)\/|(texts|registry)\.ts$/.test(path),
+  ),
   ...listFiles('tools/pictures', '.css'),
 ];
 

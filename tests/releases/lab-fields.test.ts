@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { documentOf } from '#cli/lab-output.js';
 import { labs } from '#cli/labs.js';
-import type { AnyLabTexts } from '#labs/shared/report/lab-report.js';
+import type { LabReport } from '#labs/shared/report/lab-report.js';
 
-const textsOf = (id: string): AnyLabTexts => labs.find(({ lab }) => lab.id === id)?.texts as AnyLabTexts;
+const reportOf = (id: string): LabReport => labs.find(({ lab }) => lab.id === id) as LabReport;
 const containing = (text: string): unknown => expect.stringContaining(text);
 
 describe('--json has the fields of the first release', () => {
@@ -32,11 +32,11 @@ describe('--json has the fields of the first release', () => {
       { weakness: containing('locks'), acts: [{ number: 2, title: containing('3PC') }] },
     ],
   ])('in lab %s', (id, result, expected) => {
-    expect(documentOf(textsOf(id), [{ kind: 'result', code: id, ...result }])).toMatchObject(expected);
+    expect(documentOf(reportOf(id), [{ kind: 'result', code: id, ...result }])).toMatchObject(expected);
   });
 
   it('in the list of lab commit', () => {
-    expect(textsOf('commit').list?.().json[0]).toMatchObject({
+    expect(reportOf('commit').list?.().json[0]).toMatchObject({
       name: 'participants-block',
       commands: ['2pc', '3pc', 'tcc'].map((protocol) => containing(`order --protocol ${protocol}`)),
     });

@@ -3,20 +3,10 @@ import { join } from 'node:path';
 import type { Evolution } from '#contract/console/evolution.js';
 import type { ExportedData } from '#contract/console/exported.js';
 import type { RunKind } from '#contract/console/run-kinds.js';
+import type { LabReport } from '#labs/shared/report/lab-report.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { labs } from './labs.js';
 import { listLabs } from './reports/lab-list.js';
-
-/** The labs that work in a page without a shop, each with the parameters that only a shop can use. */
-const simulatedLabs: Readonly<Record<string, readonly string[]>> = {
-  commit: [],
-  heartbeat: [],
-  paxos: ['real', 'pace'],
-  raft: ['real', 'pace'],
-};
-const recordedLab = 'cap';
-/** The scenario of the lab `commit` that has two orders. The simulator runs one. */
-const unsimulatedScenario = 'isolation';
 
 /** The console as one HTML file that needs no server. */
 export function exportConsole(): string {
@@ -27,20 +17,26 @@ export function exportConsole(): string {
   const data: ExportedData = {
     plans: JSON.parse(read('dist/stage-plans.json')) as ExportedData['plans'],
     evolution,
-    labs: listLabs(labs, new Set())
-      .filter(({ id }) => id in simulatedLabs || id === recordedLab)
-      .map(withoutShop),
+    labs: labs.flatMap((report) => {
+      const { exported } = report;
+      return exported === undefined
+        ? []
+        : listLabs([report], new Set()).map((lab) => withoutShop(lab, exported));
+    }),
   };
   // A `<` in the data could end its script element.
   const json = JSON.stringify(data).replaceAll('<', '\\u003c');
   return read('dist/console/exported.html').replace('%DATA%', () => json);
 }
 
-function withoutShop(lab: RunKind): RunKind {
+function withoutShop(
+  lab: RunKind,
+  { omittedParams = [], omittedChoices = [] }: NonNullable<LabReport['exported']>,
+): RunKind {
   const properties = Object.entries(lab.params.properties)
-    .filter(([name]) => simulatedLabs[lab.id]?.includes(name) === false)
+    .filter(([name]) => !omittedParams.includes(name))
     .map(([name, schema]) => {
-      const choices = schema.enum?.filter((choice) => choice !== unsimulatedScenario);
+      const choices = schema.enum?.filter((choice) => !omittedChoices.includes(choice));
       return [name, { ...schema, ...(choices && { enum: choices }) }] as const;
     });
   return { ...lab, params: { ...lab.params, properties: Object.fromEntries(properties) }, missing: [] };

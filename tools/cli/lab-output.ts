@@ -1,9 +1,9 @@
 import { Option } from 'commander';
 import type { LabEvent } from '#labs/shared/lab.js';
 import { progress } from './explain-order.js';
-import type { AnyLabTexts } from '#labs/shared/report/lab-report.js';
+import type { LabReport } from '#labs/shared/report/lab-report.js';
 import { describeEarlyEnd, isEarlyEnd, renderEvent } from '#labs/shared/report/render-event.js';
-import { clearStatus, showStatus } from './status-line.js';
+import { clearStatus, hasColour, showStatus } from './status-line.js';
 
 export function eventsOption(): Option {
   return new Option('--events', 'print each event as one line of JSON').conflicts('json');
@@ -19,11 +19,11 @@ export function newEventOutput(): (event: LabEvent) => void {
 }
 
 /** Prints the text of each event: results to standard output, progress and errors to standard error. */
-export function newTextOutput(texts: AnyLabTexts): (event: LabEvent) => void {
+export function newTextOutput(report: LabReport): (event: LabEvent) => void {
   // Rows that appear one by one show the progress; steps between them would interrupt the table.
-  const showStep = texts.act === undefined ? progress : showStatus;
+  const showStep = report.act === undefined ? progress : showStatus;
   return (event) => {
-    const text = renderEvent(texts, event);
+    const text = renderEvent(report, event, hasColour());
     if (text === undefined) return;
     if (event.kind === 'step' && event.code !== 'start') return showStep(text);
     clearStatus();
@@ -32,13 +32,13 @@ export function newTextOutput(texts: AnyLabTexts): (event: LabEvent) => void {
 }
 
 /** The document of `--json`: the result and its verdicts, or the reason why there is none. */
-export function documentOf(texts: AnyLabTexts, events: readonly LabEvent[]): object {
+export function documentOf(report: LabReport, events: readonly LabEvent[]): object {
   const earlyEnd = events.find(isEarlyEnd);
-  if (earlyEnd !== undefined) return { error: describeEarlyEnd(texts, earlyEnd) };
+  if (earlyEnd !== undefined) return { error: describeEarlyEnd(report, earlyEnd) };
   const [result] = events.filter(({ kind }) => kind === 'result').map(withoutKind);
   return {
     ...result,
-    ...(result && texts.json?.(result)),
+    ...(result && report.json?.(result)),
     verdicts: events.filter(({ kind }) => kind === 'verdict').map(withoutKind),
   };
 }

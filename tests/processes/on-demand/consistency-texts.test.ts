@@ -7,8 +7,7 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { consistencyLab } from '#labs/consistency/lab.js';
 import { reportOf, type ConsistencyReport } from '#labs/consistency/consistency-report.js';
 import { withCleanup } from '#hosts/cleanup.js';
-import { consistencyTexts } from '#labs/consistency/report.js';
-import { labEntry } from '#labs/shared/report/lab-report.js';
+import { consistencyReport } from '#labs/consistency/report.js';
 import { renderEvent } from '#labs/shared/report/render-event.js';
 import { Experiment } from '#labs/consistency/experiment.js';
 import { holdReplicaLag, replicaNames } from '#labs/consistency/replica-lag.js';
@@ -52,9 +51,8 @@ async function perform(
   });
 }
 
-const { texts } = labEntry(consistencyLab, consistencyTexts);
 const conclude = (report: ConsistencyReport): (string | undefined)[] =>
-  consistencyLab.judge(report).map((verdict) => renderEvent(texts, verdict));
+  consistencyLab.judge(report).map((verdict) => renderEvent(consistencyReport, verdict));
 
 test('a level that keeps its promise shows nothing, while eventual reads beside it show what could have been', async () => {
   const report = await perform('causal', showsStaleReads('control'));
@@ -64,7 +62,7 @@ test('a level that keeps its promise shows nothing, while eventual reads beside 
   // The replica shows the last write when its lag is over, and no earlier.
   expect(report.convergenceMs).toBeGreaterThan(lagMs / 2);
   expect(conclude(report)).toEqual(['✓ No read violated the guarantee of causal.']);
-  expect(consistencyTexts.result(report)).toMatch(/stale reads +0 +[\d,]+/);
+  expect(consistencyReport.result(report)).toMatch(/stale reads +0 +[\d,]+/);
   expect(shop.lags.size).toBe(0);
 });
 

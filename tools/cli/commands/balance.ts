@@ -57,7 +57,7 @@ export function addBalance(program: Command): void {
       '\nExamples:\n  npx tristate balance set least-conn --grpc ewma\n  npx tristate balance set weighted --weight order-1=300 --weight order-2=100',
     )
     .action(set);
-  addLabAlias(balance.command('compare'), 'balancing');
+  addLabAlias(balance, 'compare', 'balancing');
 }
 
 async function set(frontDoor: FrontDoorStrategy | undefined, options: SetOptions): Promise<void> {

@@ -3,5 +3,5 @@ import type { Command } from 'commander';
 import { addLabAlias } from './lab.js';
 
 export function addConsistency(program: Command): void {
-  addLabAlias(program.command('consistency'), 'consistency');
+  addLabAlias(program, 'consistency', 'consistency');
 }

@@ -6,7 +6,7 @@ export function addDrill(program: Command): void {
   const drill = program
     .command('drill')
     .description('run a lab that breaks a part of the shop and restores it, under its former name');
-  addLabAlias(drill.command('rolling-restart'), 'rolling-restart');
-  addLabAlias(drill.command('failover'), 'failover');
-  addLabAlias(drill.command('store'), 'store');
+  addLabAlias(drill, 'rolling-restart', 'rolling-restart');
+  addLabAlias(drill, 'failover', 'failover');
+  addLabAlias(drill, 'store', 'store');
 }

@@ -98,7 +98,7 @@ test('the text contains only the rendered events', async () => {
   });
   expect(events.at(-1)).toMatchObject({ kind: 'verdict', ok: true });
   const entry = labs.find(({ lab }) => lab.id === 'heartbeat');
-  const texts = events.map((event) => event.kind !== 'step' && entry && renderEvent(entry.texts, event));
+  const texts = events.map((event) => event.kind !== 'step' && entry && renderEvent(entry, event));
   const { stdout } = await run(line);
   expect(stdout).toBe(texts.flatMap((text) => (typeof text === 'string' ? [`${text}\n`] : [])).join(''));
 });

@@ -4,20 +4,25 @@ import type { LabEvent } from '#labs/shared/lab.js';
 import { loadParams } from '#hosts/load/load-params.js';
 import { runLab } from '#labs/shared/run-lab.js';
 import { stateArgument } from '#launcher/state/state-folder.js';
-import { invariant } from '#protocols/assert.js';
+import { findLaunchedShop } from '../find-shop.js';
 import { describeIssue, labOptions } from '../lab-options.js';
 import { documentOf, eventsOption, newEventOutput, newTextOutput } from '../lab-output.js';
 import { labs } from '../labs.js';
 import { openHost } from '../open-host.js';
-import { addShopOptions, printJson, type ShopOptions } from '../options.js';
+import {
+  addShopOptions,
+  duration,
+  jsonOption,
+  printJson,
+  stateOption,
+  wholeNumber,
+  type ShopOptions,
+} from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { describeLabs, listLabs } from '../reports/lab-list.js';
-import type { LabEntry } from '#labs/shared/report/lab-report.js';
+import type { LabReport } from '#labs/shared/report/lab-report.js';
 import { loadTexts } from '../reports/load-text.js';
-import { addEchoServer } from '#labs/io/commands.js';
 import { defineLoad } from './load.js';
-import { addRmiCommands } from '#labs/rmi/commands.js';
-import { addRpcCall } from '#labs/rpc/commands.js';
 
 interface LabOptions extends ShopOptions {
   readonly events?: true;
@@ -33,47 +38,44 @@ export function addLab(program: Command): void {
       .enablePositionalOptions()
       .option('--list', 'list the labs, with the reason if one cannot run now'),
   ).action(list);
-  for (const entry of labs) {
-    const command = addRun(group.command(entry.lab.id), entry);
-    if (entry.lab.id === 'io') addEchoServer(command);
-    if (entry.lab.id === 'rmi') addRmiCommands(command);
-    if (entry.lab.id === 'rpc') addRpcCall(command);
+  const parts = { wholeNumber, duration, jsonOption, stateOption, printJson, findLaunchedShop };
+  for (const report of labs) {
+    const command = addRun(group.command(report.lab.id), report);
+    report.addCommands?.(command, parts);
   }
   defineLoad(group.command('load')).summary('the same as `load`');
 }
 
 async function list(options: ShopOptions): Promise<void> {
   const { can } = await withCleanup((cleanup) => openHost(options, cleanup));
-  const load = { lab: { id: 'load', params: loadParams, needs: ['shop'] as const }, texts: loadTexts };
+  const load = { lab: { id: 'load', params: loadParams, needs: ['shop'] as const }, ...loadTexts };
   const listed = listLabs([...labs, load], can, stateArgument(options.state));
   if (options.json) printJson(listed);
   else process.stdout.write(`${describeLabs(listed)}\n`);
 }
 
-/** Makes a command the second name of a lab. */
-export function addLabAlias(command: Command, id: string): void {
-  const entry = labs.find(({ lab }) => lab.id === id);
-  invariant(entry !== undefined, `there is a lab ${id}`);
-  addRun(command, entry).summary(`the same as \`lab ${id}\``);
+/** Adds a command that is a second name of the lab `id`, unless the lab has been removed from the registry. */
+export function addLabAlias(parent: Command, name: string, id: string): void {
+  const report = labs.find(({ lab }) => lab.id === id);
+  if (report !== undefined) addRun(parent.command(name), report).summary(`the same as \`lab ${id}\``);
 }
 
 /** Makes a command run a lab, with an option for each of its parameters. */
-function addRun(command: Command, entry: LabEntry): Command {
-  const { lab, texts } = entry;
-  command.description(texts.summary);
-  for (const option of labOptions(lab.params, texts.params)) command.addOption(option);
+function addRun(command: Command, report: LabReport): Command {
+  command.description(report.summary);
+  for (const option of labOptions(report.lab.params, report.params)) command.addOption(option);
   addShopOptions(command).addOption(eventsOption());
-  if (texts.page !== undefined) command.option('--html <file>', 'file for a report with plots');
-  if (texts.list !== undefined)
+  if (report.page !== undefined) command.option('--html <file>', 'file for a report with plots');
+  if (report.list !== undefined)
     command.option('--list', 'describe the choices, and end').on('option:list', () => {
       for (const option of command.options) option.makeOptionMandatory(false);
     });
-  if (texts.help !== undefined) command.addHelpText('after', `\n${texts.help}`);
-  return command.action((options: LabOptions) => run(command, entry, options));
+  if (report.help !== undefined) command.addHelpText('after', `\n${report.help}`);
+  return command.action((options: LabOptions) => run(command, report, options));
 }
 
-async function run(command: Command, { lab, texts }: LabEntry, options: LabOptions): Promise<void> {
-  const choices = options.list && texts.list?.();
+async function run(command: Command, report: LabReport, options: LabOptions): Promise<void> {
+  const choices = options.list && report.list?.();
   if (choices !== undefined) {
     if (options.json) printJson(choices.json);
     else process.stdout.write(`${choices.text}\n`);
@@ -81,21 +83,21 @@ async function run(command: Command, { lab, texts }: LabEntry, options: LabOptio
   }
   const { json, events: asEvents, html, ...rest } = options;
   const { state: _state, url: _url, adminTokenFile: _file, kube: _kube, release: _release, ...given } = rest;
-  const params = lab.params.safeParse(given);
+  const params = report.lab.params.safeParse(given);
   if (!params.success) return command.error(`error: ${describeIssue(params.error)}`);
   prepareOutputFiles({ html });
   const events: LabEvent[] = [];
-  const print = asEvents ? newEventOutput() : newTextOutput(texts);
+  const print = asEvents ? newEventOutput() : newTextOutput(report);
   const passed = await withCleanup(async (cleanup) =>
-    runLab(lab, await openHost(options, cleanup), params.data, (event) => {
+    runLab(report.lab, await openHost(options, cleanup), params.data, (event) => {
       events.push(event);
       // The step `start` prints the head of a table to standard output.
       if (!json || (event.kind === 'step' && event.code !== 'start')) print(event);
     }),
   );
-  if (json) printJson(documentOf(texts, events));
+  if (json) printJson(documentOf(report, events));
   const result = events.find(({ kind }) => kind === 'result');
-  if (html !== undefined && result !== undefined) writeOutputFile(html, texts.page?.(result) ?? '');
+  if (html !== undefined && result !== undefined) writeOutputFile(html, report.page?.(result) ?? '');
   process.exitCode = passed ? 0 : events.some(isUndecided) ? 2 : 1;
 }
 

@@ -2,17 +2,15 @@ import { z } from 'zod';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { Capability } from '#hosts/lab-host.js';
 import { alignColumns } from '#pictures/text-table.js';
-import type { LabEntry } from '#labs/shared/report/lab-report.js';
+import type { LabReport } from '#labs/shared/report/lab-report.js';
 import { describeMissing } from '#labs/shared/report/render-event.js';
 
 /** A lab, or another run with parameters and steps. */
-export interface ListedEntry {
-  readonly lab: Pick<LabEntry['lab'], 'id' | 'params' | 'needs'>;
-  readonly texts: Pick<LabEntry['texts'], 'summary' | 'params'> & {
-    readonly steps: object;
-    /** Defined if it can write a report. */
-    readonly page?: unknown;
-  };
+export interface ListedEntry extends Pick<LabReport, 'summary' | 'params'> {
+  readonly lab: Pick<LabReport['lab'], 'id' | 'params' | 'needs'>;
+  readonly steps: object;
+  /** Defined if it can write a report. */
+  readonly page?: unknown;
 }
 
 /** @param state the `--state` option that the commands need, or nothing */
@@ -21,15 +19,15 @@ export function listLabs(
   can: ReadonlySet<Capability>,
   state = '',
 ): RunKind<Capability>[] {
-  return labs.map(({ lab, texts }) => ({
+  return labs.map(({ lab, summary, params, steps, page }) => ({
     id: lab.id,
     command: `npx tristate lab ${lab.id}${state}`,
-    summary: texts.summary,
-    params: describeParams(lab.params, texts.params, can),
-    steps: Object.keys(texts.steps),
+    summary,
+    params: describeParams(lab.params, params, can),
+    steps: Object.keys(steps),
     needs: lab.needs,
     missing: lab.needs.filter((capability) => !can.has(capability)),
-    hasReport: texts.page !== undefined,
+    hasReport: page !== undefined,
   }));
 }
 

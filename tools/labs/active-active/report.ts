@@ -1,10 +1,10 @@
-import type { ActiveActiveEvent, activeActiveLab, ActiveActiveResult } from './lab.js';
+import { activeActiveLab, type ActiveActiveResult } from './lab.js';
 import type { MergeAct } from './merge-act.js';
 import type { MergeRule } from './merge-rules.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const rules: Readonly<Record<MergeRule, string>> = {
   'apply-remote': 'the row that arrives last remains',
@@ -13,11 +13,7 @@ const rules: Readonly<Record<MergeRule, string>> = {
   shares: 'each region sells its share of the stock, and requests more from the other',
 };
 
-export const activeActiveTexts: LabTexts<
-  (typeof activeActiveLab)['params'],
-  ActiveActiveEvent,
-  ActiveActiveResult
-> = {
+export const activeActiveReport: LabReport = labReport(activeActiveLab, {
   summary: 'sell the same stock in two regions, cut their connection, and merge the writes',
   params: {
     rules: 'merge rules',
@@ -38,7 +34,7 @@ export const activeActiveTexts: LabTexts<
     rule: ({ rule, forgotten, soldTwice, rejected }) =>
       `${rule}: ${rules[rule]}. ${describeLosses({ forgotten, soldTwice, rejected })}`,
   },
-};
+});
 
 function describeLink(link: MergeAct['link']): string {
   return link === 'cut' ? 'cut, then connected' : 'connected';

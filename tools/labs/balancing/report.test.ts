@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Histogram } from '#protocols/histogram.js';
-import { balancingTexts, renderBalancingPage } from './report.js';
+import { balancingReport, renderBalancingPage } from './report.js';
 import { summarizeCompare, summarizeRow, winnersOf, type CompareRun } from './compare-result.js';
 
 function runForTest(p99Ms: number, changes: Partial<CompareRun> = {}): CompareRun {
@@ -50,7 +50,7 @@ test('medians of the rounds decide who has won, and rounds that contradict each 
   expect(winners.get('errors')).toEqual(['ewma']);
   expect(winners.get('p50')).toEqual(['ip-hash', 'ewma']);
   expect(result.contradictions).toEqual([{ one: 'ip-hash', other: 'ewma' }]);
-  const text = balancingTexts.act?.({ kind: 'act', code: 'scenario', ...result }) ?? '';
+  const text = balancingReport.act?.({ kind: 'act', code: 'scenario', ...result }) ?? '';
   expect(text).toContain('do not agree on the order in p99 of ip-hash and ewma');
   expect(text).toMatch(/ip-hash +nginx +50\/50 .* 75 %/);
   expect(renderBalancingPage([result], new Date(0))).not.toMatch(/NaN|undefined|Infinity|<script/);

@@ -1,4 +1,4 @@
-import type { BalancingEvent, balancingLab, BalancingResult } from './lab.js';
+import { balancingLab } from './lab.js';
 import { winnersOf, type CompareResult, type CompareRow, type Winner } from './compare-result.js';
 import type { CompareScenarioName } from './compare-scenario.js';
 import { tieShare } from './order-agreement.js';
@@ -7,7 +7,7 @@ import { percentileCurve } from '#load/report/load-html.js';
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
 import { counted } from '#pictures/counted.js';
 import { renderTable } from '#pictures/text-table.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const header = [
   ...['strategy', 'chosen by', 'shares %', 'fairness', 'p50 ms', 'p95', 'p99', 'p99.9'],
@@ -48,7 +48,7 @@ const scenarios: Readonly<
   },
 };
 
-export const balancingTexts: LabTexts<(typeof balancingLab)['params'], BalancingEvent, BalancingResult> = {
+export const balancingReport: LabReport = labReport(balancingLab, {
   summary: 'compare the balancing strategies under the same load, on back ends that the lab starts itself',
   params: {
     scenario: 'condition of the back ends',
@@ -76,7 +76,7 @@ export const balancingTexts: LabTexts<(typeof balancingLab)['params'], Balancing
       `${scenario}: lowest p99 with ${strategies.join(', ')} (${p99Ms.toFixed(1)} ms).`,
   },
   page: ({ results }) => renderBalancingPage(results, new Date()),
-};
+});
 
 const winnerTexts: Readonly<Record<Winner['at'], readonly [title: string, show: (value: number) => string]>> =
   {

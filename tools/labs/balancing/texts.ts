@@ -1,70 +1,71 @@
 import type { BalancingEvent, balancingLab } from './lab.js';
-import { labTexts } from '../shared/texts/lab-texts.js';
+import type { LabTexts } from '../shared/texts/lab-texts.js';
 
-export const balancingTexts = labTexts<(typeof balancingLab)['params'], BalancingEvent>(
-  {
-    topic: 'Load balancing',
-    question: 'Which instance gets the request?',
-    explanation:
-      'Each strategy gets the same requests and the same four back ends, which the lab starts itself.',
-    params: {
-      scenario: 'Back ends',
-      strategies: 'Strategies',
-      rounds: 'Rounds',
-      seconds: 'Each measurement',
-      rate: 'Requests',
-      seed: 'Seed',
-    },
-    choices: {
-      scenario: {
-        even: 'four equal ones',
-        'one-slow': 'one is three times as slow',
-        'one-dead': 'one crashes',
-        'uneven-weights': 'large, medium, small',
-        'hot-client': 'one client sends half of the load',
-        'rolling-restart': 'all restart in turn',
-        all: 'all of these',
-      },
-    },
-    steps: {
-      measure: ({ strategy, round }) => (strategy === undefined ? 'Measure' : `${strategy}, round ${round}`),
-      'measure-moved': () => 'Remove a back end',
-    },
-    verdicts: {
-      'lowest-p99': ({ strategies, p99Ms }) =>
-        `The slowest 1 % of the requests wait least with ${strategies.join(', ')}: ${p99Ms.toFixed(0)} ms.`,
+type Texts = LabTexts<(typeof balancingLab)['params'], BalancingEvent>;
+
+export const en: Texts = {
+  topic: 'Load balancing',
+  question: 'Which instance gets the request?',
+  explanation:
+    'Each strategy gets the same requests and the same four back ends, which the lab starts itself.',
+  params: {
+    scenario: 'Back ends',
+    strategies: 'Strategies',
+    rounds: 'Rounds',
+    seconds: 'Each measurement',
+    rate: 'Requests',
+    seed: 'Seed',
+  },
+  choices: {
+    scenario: {
+      even: 'four equal ones',
+      'one-slow': 'one is three times as slow',
+      'one-dead': 'one crashes',
+      'uneven-weights': 'large, medium, small',
+      'hot-client': 'one client sends half of the load',
+      'rolling-restart': 'all restart in turn',
+      all: 'all of these',
     },
   },
-  {
-    topic: '负载均衡',
-    question: '请求分给哪个实例？',
-    explanation: '每种策略都收到相同的请求，后面是本专题自己启动的四个相同后端。',
-    params: {
-      scenario: '后端',
-      strategies: '策略',
-      rounds: '轮数',
-      seconds: '每次测量',
-      rate: '请求速率',
-      seed: '随机种子',
-    },
-    choices: {
-      scenario: {
-        even: '四个相同',
-        'one-slow': '一个慢三倍',
-        'one-dead': '一个崩溃',
-        'uneven-weights': '大、中、小',
-        'hot-client': '一个客户端占一半负载',
-        'rolling-restart': '依次重启',
-        all: '以上全部',
-      },
-    },
-    steps: {
-      measure: ({ strategy, round }) => (strategy === undefined ? '测量' : `${strategy}，第 ${round} 轮`),
-      'measure-moved': () => '移除一个后端',
-    },
-    verdicts: {
-      'lowest-p99': ({ strategies, p99Ms }) =>
-        `最慢的 1 % 请求等待最短的策略：${strategies.join('、')}，${p99Ms.toFixed(0)} ms。`,
+  steps: {
+    measure: ({ strategy, round }) => (strategy === undefined ? 'Measure' : `${strategy}, round ${round}`),
+    'measure-moved': () => 'Remove a back end',
+  },
+  verdicts: {
+    'lowest-p99': ({ strategies, p99Ms }) =>
+      `The slowest 1 % of the requests wait least with ${strategies.join(', ')}: ${p99Ms.toFixed(0)} ms.`,
+  },
+};
+
+export const zh: Texts = {
+  topic: '负载均衡',
+  question: '请求分给哪个实例？',
+  explanation: '每种策略都收到相同的请求，后面是本专题自己启动的四个相同后端。',
+  params: {
+    scenario: '后端',
+    strategies: '策略',
+    rounds: '轮数',
+    seconds: '每次测量',
+    rate: '请求速率',
+    seed: '随机种子',
+  },
+  choices: {
+    scenario: {
+      even: '四个相同',
+      'one-slow': '一个慢三倍',
+      'one-dead': '一个崩溃',
+      'uneven-weights': '大、中、小',
+      'hot-client': '一个客户端占一半负载',
+      'rolling-restart': '依次重启',
+      all: '以上全部',
     },
   },
-);
+  steps: {
+    measure: ({ strategy, round }) => (strategy === undefined ? '测量' : `${strategy}，第 ${round} 轮`),
+    'measure-moved': () => '移除一个后端',
+  },
+  verdicts: {
+    'lowest-p99': ({ strategies, p99Ms }) =>
+      `最慢的 1 % 请求等待最短的策略：${strategies.join('、')}，${p99Ms.toFixed(0)} ms。`,
+  },
+};

@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
 import { baseLab, type BaseResult } from './lab.js';
-import { baseTexts } from './report.js';
-import { labEntry } from '../shared/report/lab-report.js';
+import { baseReport } from './report.js';
 import { renderEvent } from '../shared/report/render-event.js';
 import { summarize, type Ending, type Summary } from './tally.js';
 
@@ -37,7 +36,7 @@ const result: BaseResult = {
 };
 
 describe('the report of an overload', () => {
-  const lines = baseTexts.result(result).split('\n');
+  const lines = baseReport.result(result).split('\n');
   const rowsNamed = (name: string): string[][] =>
     lines.filter((line) => line.trim().startsWith(name)).map((line) => line.trim().split(/ {2,}/).slice(1));
 
@@ -65,7 +64,7 @@ describe('the report of an overload', () => {
 
   test('heads each load with the factor that was offered, not the one that was asked for', () => {
     const limited = { ...result, with: summary({ good: 580 }, { good: 2_320 }) };
-    expect(baseTexts.result(limited)).toMatch(/4\.0 × without +2\.9 × with shedding/);
+    expect(baseReport.result(limited)).toMatch(/4\.0 × without +2\.9 × with shedding/);
   });
 
   test('does not lower the capacity after a poor run at its rate', () => {
@@ -74,8 +73,7 @@ describe('the report of an overload', () => {
   });
 
   test('compares the orders with their throughput, and reports the invariants', () => {
-    const { texts } = labEntry(baseLab, baseTexts);
-    expect(baseLab.judge(result).map((verdict) => renderEvent(texts, verdict))).toEqual([
+    expect(baseLab.judge(result).map((verdict) => renderEvent(baseReport, verdict))).toEqual([
       '✓ Under overload the shop kept 8 % of its order throughput without load shedding, and 72 % with it.',
       '✓ All 1 invariants hold.',
     ]);

@@ -1,12 +1,12 @@
-import type { BaseEvent, baseLab, BaseResult } from './lab.js';
+import { baseLab, type BaseResult } from './lab.js';
 import type { Ending, KindSummary, Summary } from './tally.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { describeInvariants } from '#pictures/describe-verdict.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
-export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResult> = {
+export const baseReport: LabReport = labReport(baseLab, {
   summary: 'overload the shop, with and without load shedding, and count responses in time',
   params: {
     seconds: 'duration of each load',
@@ -38,7 +38,7 @@ export const baseTexts: LabTexts<(typeof baseLab)['params'], BaseEvent, BaseResu
       `and ${percent(orders.with)} with it.`,
     invariants: describeInvariants,
   },
-};
+});
 
 /** A column for each load. */
 function renderLoads(result: BaseResult): string {

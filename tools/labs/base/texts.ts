@@ -1,55 +1,56 @@
 import type { BaseEvent, baseLab } from './lab.js';
-import { labTexts, whole } from '../shared/texts/lab-texts.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/texts/lab-texts.js';
 
 function percent(share: number): string {
   return `${Math.round(100 * share)} %`;
 }
 
-export const baseTexts = labTexts<(typeof baseLab)['params'], BaseEvent>(
-  {
-    topic: 'BASE and overload',
-    question: 'How does an overloaded shop behave?',
-    explanation:
-      'The shop gets several times more requests than it can serve, without and with load shedding.',
-    params: {
-      seconds: 'Each load',
-      factor: 'Times the capacity',
-      deadline: 'Too late after',
-      pages: 'Pages per order',
-    },
-    steps: {
-      'open-accounts': () => 'Customers open accounts',
-      'warm-up': () => 'Find the capacity',
-      'measure-capacity': ({ perSecond }) =>
-        perSecond === undefined ? 'At capacity' : `At capacity, ${whole(perSecond)}/s`,
-      overload: ({ perSecond }) => (perSecond === undefined ? 'Overload' : `Overload, ${whole(perSecond)}/s`),
-      'overload-with-shedding': () => 'Overload with shedding',
-      rest: () => 'Finish the work',
-      'no-rest': () => 'Still busy',
-    },
-    verdicts: {
-      goodput: ({ orders }) =>
-        `Under overload the shop keeps ${percent(orders.without)} of its order throughput without load shedding, and ${percent(orders.with)} with it.`,
-    },
+type Texts = LabTexts<(typeof baseLab)['params'], BaseEvent>;
+
+export const en: Texts = {
+  topic: 'BASE and overload',
+  question: 'How does an overloaded shop behave?',
+  explanation: 'The shop gets several times more requests than it can serve, without and with load shedding.',
+  params: {
+    seconds: 'Each load',
+    factor: 'Times the capacity',
+    deadline: 'Too late after',
+    pages: 'Pages per order',
   },
-  {
-    topic: 'BASE 与过载',
-    question: '商店过载时会怎样？',
-    explanation: '请求数是商店容量的数倍：先全部接受，再丢弃一部分。',
-    params: { seconds: '每次负载', factor: '容量倍数', deadline: '超时上限', pages: '每单页面数' },
-    steps: {
-      'open-accounts': () => '顾客开户',
-      'warm-up': () => '查找容量',
-      'measure-capacity': ({ perSecond }) =>
-        perSecond === undefined ? '满容量' : `满容量，每秒 ${whole(perSecond)} 个`,
-      overload: ({ perSecond }) => (perSecond === undefined ? '过载' : `过载，每秒 ${whole(perSecond)} 个`),
-      'overload-with-shedding': () => '过载并丢弃部分请求',
-      rest: () => '处理剩余请求',
-      'no-rest': () => '仍然繁忙',
-    },
-    verdicts: {
-      goodput: ({ orders }) =>
-        `过载时，不丢弃请求只能保住 ${percent(orders.without)} 的订单吞吐量，丢弃部分请求则能保住 ${percent(orders.with)}。`,
-    },
+  steps: {
+    'open-accounts': () => 'Customers open accounts',
+    'warm-up': () => 'Find the capacity',
+    'measure-capacity': ({ perSecond }) =>
+      perSecond === undefined ? 'At capacity' : `At capacity, ${whole(perSecond)}/s`,
+    overload: ({ perSecond }) => (perSecond === undefined ? 'Overload' : `Overload, ${whole(perSecond)}/s`),
+    'overload-with-shedding': () => 'Overload with shedding',
+    rest: () => 'Finish the work',
+    'no-rest': () => 'Still busy',
   },
-);
+  verdicts: {
+    goodput: ({ orders }) =>
+      `Under overload the shop keeps ${percent(orders.without)} of its order throughput without load shedding, and ${percent(orders.with)} with it.`,
+  },
+};
+
+export const zh: Texts = {
+  topic: 'BASE 与过载',
+  question: '商店过载时会怎样？',
+  explanation: '请求数是商店容量的数倍：先全部接受，再丢弃一部分。',
+  params: { seconds: '每次负载', factor: '容量倍数', deadline: '超时上限', pages: '每单页面数' },
+  steps: {
+    'open-accounts': () => '顾客开户',
+    'warm-up': () => '查找容量',
+    'measure-capacity': ({ perSecond }) =>
+      perSecond === undefined ? '满容量' : `满容量，每秒 ${whole(perSecond)} 个`,
+    overload: ({ perSecond }) => (perSecond === undefined ? '过载' : `过载，每秒 ${whole(perSecond)} 个`),
+    'overload-with-shedding': () => '过载并丢弃部分请求',
+    rest: () => '处理剩余请求',
+    'no-rest': () => '仍然繁忙',
+  },
+  verdicts: {
+    goodput: ({ orders }) =>
+      `过载时，不丢弃请求只能保住 ${percent(orders.without)} 的订单吞吐量，丢弃部分请求则能保住 ${percent(orders.with)}。`,
+  },
+};

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { cacheTexts } from './report.js';
+import { cacheReport } from './report.js';
 import { countsIn, since } from './inventory-metrics.js';
 
 const metrics = `# HELP sql_statement_duration_seconds SQL statements run
@@ -48,7 +48,7 @@ describe('the lab of the cache', () => {
       worstQueriesPerSecond: 2_400,
       hitRate: 0,
     } as const;
-    const lines = cacheTexts.result({ attack: 'penetration', acts: [off, on] }).split('\n');
+    const lines = cacheReport.result({ attack: 'penetration', acts: [off, on] }).split('\n');
     const cells = (row: string): string[] =>
       (lines.find((line) => line.trim().startsWith(row)) ?? '').trim().split(/ {2,}/).slice(1);
     expect(cells('penetration')).toEqual(['protection off', 'protection on']);

@@ -1,9 +1,9 @@
 import type { AttackName } from './attacks.js';
 import type { CacheAct } from './cache-act.js';
-import type { CacheEvent, cacheLab, CacheResult } from './lab.js';
+import { cacheLab, type CacheResult } from './lab.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const attacks: Readonly<Record<AttackName, string>> = {
   penetration: 'all readers request one product that does not exist',
@@ -13,7 +13,7 @@ const attacks: Readonly<Record<AttackName, string>> = {
   'redis-down': 'Redis stops, then crashes, and returns with an empty memory',
 };
 
-export const cacheTexts: LabTexts<(typeof cacheLab)['params'], CacheEvent, CacheResult> = {
+export const cacheReport: LabReport = labReport(cacheLab, {
   summary: 'attack the cache with its protections on and off, and count the queries that reach the database',
   params: {
     attack: 'attack on the cache',
@@ -36,7 +36,7 @@ export const cacheTexts: LabTexts<(typeof cacheLab)['params'], CacheEvent, Cache
     'database-load': ({ protection, perSecond, basePerSecond }) =>
       `With protection ${protection} the database got ${tenth(perSecond)} queries per second, and ${tenth(basePerSecond)} without an attack.`,
   },
-};
+});
 
 /** A column for each act. */
 function renderActs({ attack, only, acts }: CacheResult): string {

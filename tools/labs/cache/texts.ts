@@ -1,74 +1,75 @@
 import type { CacheEvent, cacheLab } from './lab.js';
-import { labTexts } from '../shared/texts/lab-texts.js';
+import type { LabTexts } from '../shared/texts/lab-texts.js';
 
 /** 1.5, or 1,234 */
 function rate(value: number): string {
   return value < 10 ? value.toFixed(1) : Math.round(value).toLocaleString('en-US');
 }
 
-export const cacheTexts = labTexts<(typeof cacheLab)['params'], CacheEvent>(
-  {
-    topic: 'Cache',
-    question: 'Which reads reach the database under attack?',
-    explanation: 'An attack bypasses the cache, first without its protections, then with them.',
-    params: {
-      attack: 'Attack',
-      protection: 'Protections',
-      only: 'Only this protection',
-      seconds: 'Duration',
-      readers: 'Readers',
-      rate: 'Reads',
-    },
-    choices: {
-      attack: {
-        penetration: 'one absent product',
-        random: 'many missing products',
-        breakdown: 'a popular product expires',
-        avalanche: 'all products expire at once',
-        'redis-down': 'Redis stops',
-      },
-      protection: { on: 'on', off: 'off', both: 'off, then on' },
-    },
-    steps: {
-      'measure-base': () => 'Measure without an attack',
-      attack: ({ protection }) =>
-        protection === undefined ? 'Attack' : `Attack with protections ${protection}`,
-    },
-    verdicts: {
-      'database-load': ({ protection, perSecond, basePerSecond }) =>
-        `Protections ${protection}: ${rate(perSecond)} queries/s reach the database, ${rate(basePerSecond)} without an attack.`,
-    },
+type Texts = LabTexts<(typeof cacheLab)['params'], CacheEvent>;
+
+export const en: Texts = {
+  topic: 'Cache',
+  question: 'Which reads reach the database under attack?',
+  explanation: 'An attack bypasses the cache, first without its protections, then with them.',
+  params: {
+    attack: 'Attack',
+    protection: 'Protections',
+    only: 'Only this protection',
+    seconds: 'Duration',
+    readers: 'Readers',
+    rate: 'Reads',
   },
-  {
-    topic: '缓存',
-    question: '受到攻击时，哪些读取会到达数据库？',
-    explanation: '攻击绕过缓存：先关闭保护，再打开保护。',
-    params: {
-      attack: '攻击',
-      protection: '保护',
-      only: '仅此一项保护',
-      seconds: '时长',
-      readers: '读者数',
-      rate: '读取速率',
+  choices: {
+    attack: {
+      penetration: 'one absent product',
+      random: 'many missing products',
+      breakdown: 'a popular product expires',
+      avalanche: 'all products expire at once',
+      'redis-down': 'Redis stops',
     },
-    choices: {
-      attack: {
-        penetration: '缓存穿透：一个不存在的商品',
-        random: '缓存穿透：随机商品',
-        breakdown: '缓存击穿',
-        avalanche: '缓存雪崩',
-        'redis-down': 'Redis 停止',
-      },
-      protection: { on: '开', off: '关', both: '先关后开' },
-    },
-    steps: {
-      'measure-base': () => '测量无攻击时的查询',
-      attack: ({ protection }) =>
-        protection === undefined ? '攻击' : protection === 'on' ? '攻击，保护已开' : '攻击，保护已关',
-    },
-    verdicts: {
-      'database-load': ({ protection, perSecond, basePerSecond }) =>
-        `保护${protection === 'on' ? '打开' : '关闭'}：每秒 ${rate(perSecond)} 次查询到达数据库，无攻击时为 ${rate(basePerSecond)} 次。`,
-    },
+    protection: { on: 'on', off: 'off', both: 'off, then on' },
   },
-);
+  steps: {
+    'measure-base': () => 'Measure without an attack',
+    attack: ({ protection }) =>
+      protection === undefined ? 'Attack' : `Attack with protections ${protection}`,
+  },
+  verdicts: {
+    'database-load': ({ protection, perSecond, basePerSecond }) =>
+      `Protections ${protection}: ${rate(perSecond)} queries/s reach the database, ${rate(basePerSecond)} without an attack.`,
+  },
+};
+
+export const zh: Texts = {
+  topic: '缓存',
+  question: '受到攻击时，哪些读取会到达数据库？',
+  explanation: '攻击绕过缓存：先关闭保护，再打开保护。',
+  params: {
+    attack: '攻击',
+    protection: '保护',
+    only: '仅此一项保护',
+    seconds: '时长',
+    readers: '读者数',
+    rate: '读取速率',
+  },
+  choices: {
+    attack: {
+      penetration: '缓存穿透：一个不存在的商品',
+      random: '缓存穿透：随机商品',
+      breakdown: '缓存击穿',
+      avalanche: '缓存雪崩',
+      'redis-down': 'Redis 停止',
+    },
+    protection: { on: '开', off: '关', both: '先关后开' },
+  },
+  steps: {
+    'measure-base': () => '测量无攻击时的查询',
+    attack: ({ protection }) =>
+      protection === undefined ? '攻击' : protection === 'on' ? '攻击，保护已开' : '攻击，保护已关',
+  },
+  verdicts: {
+    'database-load': ({ protection, perSecond, basePerSecond }) =>
+      `保护${protection === 'on' ? '打开' : '关闭'}：每秒 ${rate(perSecond)} 次查询到达数据库，无攻击时为 ${rate(basePerSecond)} 次。`,
+  },
+};

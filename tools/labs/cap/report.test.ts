@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 
 import { capLab, type CapAct } from './lab.js';
-import { capTexts } from './report.js';
-import { labEntry } from '../shared/report/lab-report.js';
+import { capReport } from './report.js';
 import { renderEvent } from '../shared/report/render-event.js';
 
 const cp: CapAct = {
@@ -29,12 +28,11 @@ const ap: CapAct = {
   to: 'postgres-3',
 };
 
-const { texts } = labEntry(capLab, capTexts);
 const judge = (...acts: CapAct[]): (string | undefined)[] =>
-  capLab.judge({ acts }).map((verdict) => renderEvent(texts, verdict));
+  capLab.judge({ acts }).map((verdict) => renderEvent(capReport, verdict));
 
 test('both modes stand side by side', () => {
-  expect(capTexts.result({ acts: [cp, ap] }).split('\n')).toEqual([
+  expect(capReport.result({ acts: [cp, ap] }).split('\n')).toEqual([
     '                          CP (synchronous flush)      AP (synchronous none)',
     'accepted while cut off    2                           512',
     'rejected                  480 no-synchronous-replica  0',

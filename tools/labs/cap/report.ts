@@ -1,10 +1,10 @@
-import { judgeAct, type CapAct, type capLab, type CapEvent, type CapResult } from './lab.js';
+import { judgeAct, type CapAct, capLab } from './lab.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { renderCounts, whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
-export const capTexts: LabTexts<(typeof capLab)['params'], CapEvent, CapResult> = {
+export const capReport: LabReport = labReport(capLab, {
   summary: 'cut off the replicas, kill the primary, and count rejected and lost orders',
   params: {
     seconds: 'time without a replica',
@@ -36,11 +36,13 @@ export const capTexts: LabTexts<(typeof capLab)['params'], CapEvent, CapResult> 
         ? 'none of them was lost in this run.'
         : `${counted(lost, 'of them was lost, although it', 'of them were lost, although each')} had been answered with 201.`),
   },
-};
+  // The exported page replays a recording.
+  exported: { omittedParams: ['seconds', 'clients'] },
+});
 
 function describeVerdict(act: CapAct): string {
   const verdict = judgeAct(act);
-  return (capTexts.verdicts[verdict.code] as (event: typeof verdict) => string)(verdict);
+  return capReport.verdicts[verdict.code]?.(verdict) ?? '';
 }
 
 /** A column for each mode. */

@@ -1,55 +1,57 @@
 import type { CapEvent, capLab } from './lab.js';
 import { counted } from '#pictures/counted.js';
-import { labTexts, whole } from '../shared/texts/lab-texts.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/texts/lab-texts.js';
 
-export const capTexts = labTexts<(typeof capLab)['params'], CapEvent>(
-  {
-    topic: 'CAP',
-    question: 'Consistent or available?',
-    explanation:
-      'The network separates the primary from its replicas. Then the primary crashes, and a replica takes over.',
-    params: { seconds: 'Without replicas', clients: 'Customers' },
-    steps: {
-      'wait-for-servers': () => 'All servers are up',
-      'wait-for-orders': () => 'Customers order',
-      'cut-replicas': () => 'Replicas are cut off',
-      'kill-primary': ({ server = 'the primary' }) => `Kill ${server}`,
-      'wait-for-primary': () => 'A replica is promoted',
-      'wait-for-replicas': () => 'All replicas follow it',
-      'check-orders': () => 'Look for each order',
-    },
-    verdicts: {
-      consistent: ({ refused }) =>
-        `Consistent: ${counted(refused, 'order was', 'orders were')} rejected, and no confirmed order is lost.`,
-      inconsistent: ({ lost }) =>
-        `Not consistent: ${counted(lost, 'confirmed order is', 'confirmed orders are')} lost.`,
-      available: ({ accepted, lost }) =>
-        lost === 0
-          ? `Available: ${counted(accepted, 'order was', 'orders were')} confirmed, and none was lost this time.`
-          : `Available: ${counted(accepted, 'order was', 'orders were')} confirmed. ${counted(accepted - lost, 'of them is', 'of them are')} kept, and ${counted(lost, 'is', 'are')} lost.`,
-    },
+type Texts = LabTexts<(typeof capLab)['params'], CapEvent>;
+
+export const en: Texts = {
+  topic: 'CAP',
+  question: 'Consistent or available?',
+  explanation:
+    'The network separates the primary from its replicas. Then the primary crashes, and a replica takes over.',
+  params: { seconds: 'Without replicas', clients: 'Customers' },
+  steps: {
+    'wait-for-servers': () => 'All servers are up',
+    'wait-for-orders': () => 'Customers order',
+    'cut-replicas': () => 'Replicas are cut off',
+    'kill-primary': ({ server = 'the primary' }) => `Kill ${server}`,
+    'wait-for-primary': () => 'A replica is promoted',
+    'wait-for-replicas': () => 'All replicas follow it',
+    'check-orders': () => 'Look for each order',
   },
-  {
-    topic: 'CAP',
-    question: '要一致性，还是要可用性？',
-    explanation: '网络将主库与副本隔开。随后主库崩溃，一个副本提升为主库。',
-    params: { seconds: '隔离时长', clients: '顾客数' },
-    steps: {
-      'wait-for-servers': () => '所有服务器就绪',
-      'wait-for-orders': () => '顾客下单',
-      'cut-replicas': () => '隔离副本',
-      'kill-primary': ({ server }) => (server === undefined ? '强制终止主库' : `强制终止 ${server}`),
-      'wait-for-primary': () => '副本提升为主库',
-      'wait-for-replicas': () => '所有副本跟上',
-      'check-orders': () => '逐一查找订单',
-    },
-    verdicts: {
-      consistent: ({ refused }) => `保持一致：拒绝了 ${whole(refused)} 个订单，已确认的订单没有丢失。`,
-      inconsistent: ({ lost }) => `不一致：丢失了 ${whole(lost)} 个已确认的订单。`,
-      available: ({ accepted, lost }) =>
-        lost === 0
-          ? `保持可用：确认了 ${whole(accepted)} 个订单，这次没有丢失。`
-          : `保持可用：确认了 ${whole(accepted)} 个订单，其中 ${whole(accepted - lost)} 个保留，${whole(lost)} 个丢失。`,
-    },
+  verdicts: {
+    consistent: ({ refused }) =>
+      `Consistent: ${counted(refused, 'order was', 'orders were')} rejected, and no confirmed order is lost.`,
+    inconsistent: ({ lost }) =>
+      `Not consistent: ${counted(lost, 'confirmed order is', 'confirmed orders are')} lost.`,
+    available: ({ accepted, lost }) =>
+      lost === 0
+        ? `Available: ${counted(accepted, 'order was', 'orders were')} confirmed, and none was lost this time.`
+        : `Available: ${counted(accepted, 'order was', 'orders were')} confirmed. ${counted(accepted - lost, 'of them is', 'of them are')} kept, and ${counted(lost, 'is', 'are')} lost.`,
   },
-);
+};
+
+export const zh: Texts = {
+  topic: 'CAP',
+  question: '要一致性，还是要可用性？',
+  explanation: '网络将主库与副本隔开。随后主库崩溃，一个副本提升为主库。',
+  params: { seconds: '隔离时长', clients: '顾客数' },
+  steps: {
+    'wait-for-servers': () => '所有服务器就绪',
+    'wait-for-orders': () => '顾客下单',
+    'cut-replicas': () => '隔离副本',
+    'kill-primary': ({ server }) => (server === undefined ? '强制终止主库' : `强制终止 ${server}`),
+    'wait-for-primary': () => '副本提升为主库',
+    'wait-for-replicas': () => '所有副本跟上',
+    'check-orders': () => '逐一查找订单',
+  },
+  verdicts: {
+    consistent: ({ refused }) => `保持一致：拒绝了 ${whole(refused)} 个订单，已确认的订单没有丢失。`,
+    inconsistent: ({ lost }) => `不一致：丢失了 ${whole(lost)} 个已确认的订单。`,
+    available: ({ accepted, lost }) =>
+      lost === 0
+        ? `保持可用：确认了 ${whole(accepted)} 个订单，这次没有丢失。`
+        : `保持可用：确认了 ${whole(accepted)} 个订单，其中 ${whole(accepted - lost)} 个保留，${whole(lost)} 个丢失。`,
+  },
+};

@@ -1,11 +1,10 @@
 import { commitScenarios, type Act, type Scenario, type ScenarioName } from './commit-scenarios.js';
-import type { CommitAct, CommitEvent, commitLab, CommitResult } from './lab.js';
+import { type CommitAct, commitLab } from './lab.js';
 import { faultsOf } from './perform-act.js';
-import { hasColour } from '#cli/status-line.js';
 import { comparisonTable } from './comparison.js';
 import { describeTracedOrder } from '../shared/traced-order/describe-traced-order.js';
 import { describeInvariants } from '#pictures/describe-verdict.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { indent } from '../shared/report/scenario-text.js';
 import { traceSteps } from '../shared/texts/trace-steps.js';
 
@@ -69,7 +68,7 @@ const scenarios: Readonly<Record<ScenarioName, ScenarioTexts>> = {
   },
 };
 
-export const commitTexts: LabTexts<(typeof commitLab)['params'], CommitEvent, CommitResult> = {
+export const commitReport: LabReport = labReport(commitLab, {
   summary: 'show a weakness of 2PC or of sagas, and other protocols under the same fault',
   params: { scenario: 'weakness to show' },
   list: () => ({ text: listScenarios(), json: scenariosAsJson() }),
@@ -91,14 +90,16 @@ export const commitTexts: LabTexts<(typeof commitLab)['params'], CommitEvent, Co
         : `the orders under ${unexpected.join(' and ')} did not end as described; run the lab again without other load`,
     invariants: describeInvariants,
   },
-};
+  // The scenario `isolation` has two orders, and the simulator runs only one.
+  exported: { omittedChoices: ['isolation'] },
+});
 
-function renderAct(act: CommitAct): string {
+function renderAct(act: CommitAct, colour: boolean): string {
   const { scenario, number, order, events, log, missing, verdict } = act;
   const transaction = { gid: order.id ?? '', events: [...events], log: [...log], missing: [...missing] };
   const traced = { order, transaction, verdict } as Parameters<typeof describeTracedOrder>[0];
   const title = `${number}. ${scenarios[scenario].acts[number - 1]}`;
-  return `\n${title}\n   ${act.faults.join('  ')}\n\n${describeTracedOrder(traced, faultsOf(act), hasColour()).trimEnd()}`;
+  return `\n${title}\n   ${act.faults.join('  ')}\n\n${describeTracedOrder(traced, faultsOf(act), colour).trimEnd()}`;
 }
 
 function listScenarios(): string {

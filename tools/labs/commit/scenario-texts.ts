@@ -1,5 +1,5 @@
 import type { CommitScenario, SimulatedProtocol } from '#simulator/commit/scenarios.js';
-import type { ScenarioText } from '../paxos/scenario-texts.js';
+import type { ScenarioText } from '../shared/texts/lab-texts.js';
 
 export const protocolNames: Readonly<Record<SimulatedProtocol, string>> = {
   ...{ '2pc': '2PC', '3pc': '3PC', tcc: 'TCC', saga: 'Saga' },

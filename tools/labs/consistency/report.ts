@@ -1,17 +1,13 @@
-import type { consistencyLab, ConsistencyEvent } from './lab.js';
+import { consistencyLab } from './lab.js';
 import type { ConsistencyReport, ReadsReport } from './consistency-report.js';
 import { anomalies, type Anomaly } from '#protocols/consistency/guarantees.js';
 import type { Finding, StaleAge } from '#protocols/consistency/history-checker.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
-export const consistencyTexts: LabTexts<
-  (typeof consistencyLab)['params'],
-  ConsistencyEvent,
-  ConsistencyReport
-> = {
+export const consistencyReport: LabReport = labReport(consistencyLab, {
   summary: 'write and read at the same time, and check each read against its consistency level',
   params: {
     level: 'consistency level of the reads',
@@ -33,7 +29,7 @@ export const consistencyTexts: LabTexts<
     'nothing-promised': ({ violations }) =>
       `eventual guarantees no order: ${counted(violations, 'read')} would violate the guarantees of a session.`,
   },
-};
+});
 
 const titles: Record<Anomaly, string> = {
   stale: 'stale reads',

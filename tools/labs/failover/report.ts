@@ -1,13 +1,13 @@
-import type { FailoverEvent, failoverLab, FailoverResult, Spread } from './lab.js';
+import { failoverLab, type FailoverResult, type Spread } from './lab.js';
 import type { FailoverRound } from './failover-round.js';
 import { renderCounts, whole } from '#pictures/figures.js';
 import { describeInvariants } from '#pictures/describe-verdict.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const header =
   'round  primary                   epoch  write gap ms  promoted ms  re-joined ms  acknowledged  lost';
 
-export const failoverTexts: LabTexts<(typeof failoverLab)['params'], FailoverEvent, FailoverResult> = {
+export const failoverReport: LabReport = labReport(failoverLab, {
   summary: 'break the primary repeatedly while customers order, and count the lost orders',
   params: {
     fault: 'kill ends its processes, pause stops them, cut separates it from the network',
@@ -37,7 +37,7 @@ export const failoverTexts: LabTexts<(typeof failoverLab)['params'], FailoverEve
       `${renderLosses(losses)}. The primary acknowledges writes before a replica has them; --synchronous flush waits for one.`,
     invariants: describeInvariants,
   },
-};
+});
 
 function renderLosses({ acknowledged, lost }: { acknowledged: number; lost: number }): string {
   return `${whole(lost)} of ${whole(acknowledged)} acknowledged orders ${lost === 1 ? 'was' : 'were'} lost`;

@@ -1,57 +1,59 @@
 import type { FailoverEvent, failoverLab } from './lab.js';
-import { labTexts, whole } from '../shared/texts/lab-texts.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/texts/lab-texts.js';
 
-export const failoverTexts = labTexts<(typeof failoverLab)['params'], FailoverEvent>(
-  {
-    topic: 'Database failover',
-    question: 'How long is checkout down?',
-    explanation: 'The primary database fails repeatedly while customers order.',
-    params: { fault: 'Fault', rounds: 'Rounds', synchronous: 'A write waits for', clients: 'Customers' },
-    choices: {
-      fault: { kill: 'crash', pause: 'pause', cut: 'cut network' },
-      synchronous: { none: 'the primary only', flush: 'a replica’s disk', remote_apply: 'a replica’s data' },
-    },
-    steps: {
-      'wait-for-servers': () => 'All servers are up',
-      'wait-for-orders': () => 'Customers order',
-      'break-primary': ({ server = 'the primary' }) => `Break ${server}`,
-      'wait-for-primary': () => 'A replica is promoted',
-      'wait-for-writes': () => 'Orders succeed again',
-      'wait-for-server': ({ server = 'The old primary' }) => `${server} follows`,
-      'check-orders': () => 'Look for each order',
-    },
-    verdicts: {
-      'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} confirmed orders is lost.`,
-      lost: ({ acknowledged, lost }) =>
-        `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, although writes wait for a replica.`,
-      'lost-asynchronously': ({ acknowledged, lost }) =>
-        `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, which no replica had yet.`,
-    },
+type Texts = LabTexts<(typeof failoverLab)['params'], FailoverEvent>;
+
+export const en: Texts = {
+  topic: 'Database failover',
+  question: 'How long is checkout down?',
+  explanation: 'The primary database fails repeatedly while customers order.',
+  params: { fault: 'Fault', rounds: 'Rounds', synchronous: 'A write waits for', clients: 'Customers' },
+  choices: {
+    fault: { kill: 'crash', pause: 'pause', cut: 'cut network' },
+    synchronous: { none: 'the primary only', flush: 'a replica’s disk', remote_apply: 'a replica’s data' },
   },
-  {
-    topic: '数据库故障转移',
-    question: '多长时间无法下单？',
-    explanation: '顾客下单时，主库反复发生故障。',
-    params: { fault: '故障', rounds: '轮数', synchronous: '写入等待', clients: '顾客数' },
-    choices: {
-      fault: { kill: '崩溃', pause: '暂停', cut: '断网' },
-      synchronous: { none: '仅主库', flush: '副本落盘', remote_apply: '副本可读' },
-    },
-    steps: {
-      'wait-for-servers': () => '所有服务器就绪',
-      'wait-for-orders': () => '顾客下单',
-      'break-primary': ({ server = '主库' }) => `破坏 ${server}`,
-      'wait-for-primary': () => '副本提升为主库',
-      'wait-for-writes': () => '重新可以下单',
-      'wait-for-server': ({ server = '旧主库' }) => `${server} 重新跟随`,
-      'check-orders': () => '逐一查找订单',
-    },
-    verdicts: {
-      'nothing-lost': ({ acknowledged }) => `${whole(acknowledged)} 个已确认的订单没有丢失。`,
-      lost: ({ acknowledged, lost }) =>
-        `${whole(acknowledged)} 个已确认的订单丢失了 ${whole(lost)} 个，尽管写入会等待副本。`,
-      'lost-asynchronously': ({ acknowledged, lost }) =>
-        `${whole(acknowledged)} 个已确认的订单丢失了 ${whole(lost)} 个：当时还没有副本收到它们。`,
-    },
+  steps: {
+    'wait-for-servers': () => 'All servers are up',
+    'wait-for-orders': () => 'Customers order',
+    'break-primary': ({ server = 'the primary' }) => `Break ${server}`,
+    'wait-for-primary': () => 'A replica is promoted',
+    'wait-for-writes': () => 'Orders succeed again',
+    'wait-for-server': ({ server = 'The old primary' }) => `${server} follows`,
+    'check-orders': () => 'Look for each order',
   },
-);
+  verdicts: {
+    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} confirmed orders is lost.`,
+    lost: ({ acknowledged, lost }) =>
+      `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, although writes wait for a replica.`,
+    'lost-asynchronously': ({ acknowledged, lost }) =>
+      `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, which no replica had yet.`,
+  },
+};
+
+export const zh: Texts = {
+  topic: '数据库故障转移',
+  question: '多长时间无法下单？',
+  explanation: '顾客下单时，主库反复发生故障。',
+  params: { fault: '故障', rounds: '轮数', synchronous: '写入等待', clients: '顾客数' },
+  choices: {
+    fault: { kill: '崩溃', pause: '暂停', cut: '断网' },
+    synchronous: { none: '仅主库', flush: '副本落盘', remote_apply: '副本可读' },
+  },
+  steps: {
+    'wait-for-servers': () => '所有服务器就绪',
+    'wait-for-orders': () => '顾客下单',
+    'break-primary': ({ server = '主库' }) => `破坏 ${server}`,
+    'wait-for-primary': () => '副本提升为主库',
+    'wait-for-writes': () => '重新可以下单',
+    'wait-for-server': ({ server = '旧主库' }) => `${server} 重新跟随`,
+    'check-orders': () => '逐一查找订单',
+  },
+  verdicts: {
+    'nothing-lost': ({ acknowledged }) => `${whole(acknowledged)} 个已确认的订单没有丢失。`,
+    lost: ({ acknowledged, lost }) =>
+      `${whole(acknowledged)} 个已确认的订单丢失了 ${whole(lost)} 个，尽管写入会等待副本。`,
+    'lost-asynchronously': ({ acknowledged, lost }) =>
+      `${whole(acknowledged)} 个已确认的订单丢失了 ${whole(lost)} 个：当时还没有副本收到它们。`,
+  },
+};

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { performExperiment } from './simulation/heartbeat-experiment.js';
-import { heartbeatTexts } from './report.js';
+import { heartbeatReport } from './report.js';
 
 test('both detectors are judged by the same trace, and a report says what each has cost', () => {
   const plan = {
@@ -19,7 +19,7 @@ test('both detectors are judged by the same trace, and a report says what each h
     expect(kills.detectedMs.max).toBeLessThan(1_000);
   }
   expect(performExperiment(plan)).toEqual(acts);
-  const report = heartbeatTexts.result({ ...plan, acts });
+  const report = heartbeatReport.result({ ...plan, acts });
   expect(report).toContain('evicted in 20 pauses of 800 ms');
   expect(report).toMatch(/detected 20 kills after +p50 \d+ ms, max \d+ ms +p50 \d+ ms, max \d+ ms\n/);
 });

@@ -1,11 +1,11 @@
 import type { Acts, EndAct } from './simulation/heartbeat-experiment.js';
-import type { HeartbeatEvent, heartbeatLab, HeartbeatResult } from './lab.js';
+import { heartbeatLab, type HeartbeatResult } from './lab.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
-export const heartbeatTexts: LabTexts<(typeof heartbeatLab)['params'], HeartbeatEvent, HeartbeatResult> = {
+export const heartbeatReport: LabReport = labReport(heartbeatLab, {
   summary:
     'judge the failure detectors by one simulated trace: wrong evictions against the time to detect a crash',
   params: {
@@ -26,7 +26,8 @@ export const heartbeatTexts: LabTexts<(typeof heartbeatLab)['params'], Heartbeat
     detector: ({ detector, pauses, falseEvictions, detectedMs }) =>
       `${detector} evicted a live process ${whole(falseEvictions)} times in ${whole(pauses)} pauses, and detected half of the silent machines within ${whole(detectedMs)} ms.`,
   },
-};
+  exported: {},
+});
 
 /** A column for each detector. */
 function renderActs({ acts, lossShare, rounds, seed }: HeartbeatResult): string {

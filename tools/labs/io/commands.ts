@@ -2,8 +2,8 @@ import { Option, type Command } from 'commander';
 import { Failure } from '#client/failure.js';
 import { EchoServer } from './echo-server.js';
 import { modelNames, type ModelName } from './io-models.js';
-import { wholeNumber } from '#cli/options.js';
-import { describeRefusal } from './report.js';
+import type { CommandParts } from '../shared/report/command-parts.js';
+import { describeRefusal } from '../shared/echo/describe-echoes.js';
 
 interface ServeOptions {
   readonly model: ModelName;
@@ -11,7 +11,7 @@ interface ServeOptions {
 }
 
 /** `tristate lab io serve`: one server alone, whose system calls another program can count. */
-export function addEchoServer(lab: Command): void {
+export function addEchoServer(lab: Command, { wholeNumber }: CommandParts): void {
   lab
     .enablePositionalOptions()
     .command('serve')

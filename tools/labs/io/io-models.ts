@@ -11,17 +11,6 @@ export const modelNames = [
 ] as const;
 export type ModelName = (typeof modelNames)[number];
 
-/** The reason why a model has no figures at all. */
-export type Refusal =
-  /** The models use structures and numbers of Linux. */
-  | { readonly code: 'platform'; readonly platform: string }
-  /** `koffi`, which calls the system, is not installed, or has no binary for this machine. */
-  | { readonly code: 'no-native-calls' }
-  /** The system has another call for the same purpose. */
-  | { readonly code: 'other-system'; readonly call: string; readonly counterpart: ModelName }
-  | { readonly code: 'system-call'; readonly call: string; readonly errno: string }
-  | { readonly code: 'crash'; readonly reason: string };
-
 /** The reason why a model is not measured with a number of connections. */
 export type Limit =
   | { readonly code: 'max-threads'; readonly maxThreads: number; readonly threadMb: number }

@@ -4,7 +4,8 @@ import type { LabHost } from '#hosts/lab-host.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
 import { EchoClient, type EchoCount } from '../shared/echo/echo-client.js';
 import { EchoServer } from './echo-server.js';
-import { limitOf, type Limit, type ModelName, type Refusal } from './io-models.js';
+import { limitOf, type Limit, type ModelName } from './io-models.js';
+import type { Refusal } from '../shared/echo/server-messages.js';
 
 export interface Measurement extends EchoCount {
   readonly model: ModelName;

@@ -1,11 +1,12 @@
-import type { EchoCount } from '../shared/echo/echo-client.js';
-import type { IoEvent, ioLab, IoResult } from './lab.js';
-import { modelNames, otherFiles, type Limit, type ModelName, type Refusal } from './io-models.js';
+import { describeEchoes, describeRefusal } from '../shared/echo/describe-echoes.js';
+import { ioLab, type IoResult } from './lab.js';
+import { modelNames, otherFiles, type Limit, type ModelName } from './io-models.js';
 import type { LimitedModel, Measurement } from './measure-model.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { addEchoServer } from './commands.js';
 
 const models: Readonly<Record<ModelName, string>> = {
   blocking: 'a thread for each connection, which sleeps in `read`',
@@ -18,7 +19,7 @@ const models: Readonly<Record<ModelName, string>> = {
   node: "Node's own sockets: one event loop, on Linux with `epoll`",
 };
 
-export const ioTexts: LabTexts<(typeof ioLab)['params'], IoEvent, IoResult> = {
+export const ioReport: LabReport = labReport(ioLab, {
   summary: 'compare ways to wait for many connections: CPU, memory and context switches of each echo',
   params: {
     connections: 'numbers of open connections',
@@ -39,13 +40,8 @@ export const ioTexts: LabTexts<(typeof ioLab)['params'], IoEvent, IoResult> = {
     idle: ({ connections, min, max }) =>
       `With ${counted(connections, 'connection')} and no message, ${max.model} uses ${percent(max.value)} of a core, and ${min.model} ${percent(min.value)}.`,
   },
-};
-
-export function describeEchoes({ echoes, wrong, missing }: Omit<EchoCount, 'ms'>): string {
-  return wrong + missing === 0
-    ? `All ${whole(echoes)} replies had the bytes that were sent.`
-    : `Of ${whole(echoes + wrong + missing)} messages, ${whole(wrong)} got a reply with other bytes, and ${whole(missing)} got none.`;
-}
+  addCommands: addEchoServer,
+});
 
 function percent(share: number): string {
   return `${whole(100 * share)} %`;
@@ -95,20 +91,5 @@ function describeLimit(limit: Limit, connections: number): string {
       return `not measured. libuv's pool has at most ${whole(limit.maxThreads)} threads, and any further connection would wait forever.`;
     case 'max-open-files':
       return `not measured. A process may open ${whole(limit.maxOpenFiles)} files here; first run \`ulimit -n ${connections + otherFiles}\`.`;
-  }
-}
-
-export function describeRefusal(refusal: Refusal): string {
-  switch (refusal.code) {
-    case 'platform':
-      return `not available on ${refusal.platform}: it calls Linux directly.`;
-    case 'no-native-calls':
-      return 'not available: the package koffi is not installed, or has no binary for this machine.';
-    case 'other-system':
-      return `not called here: on this system, ${refusal.counterpart} takes the place of ${refusal.call}.`;
-    case 'system-call':
-      return `refused by the system: ${refusal.call} returned ${refusal.errno}.`;
-    case 'crash':
-      return `crashed. ${refusal.reason}`;
   }
 }

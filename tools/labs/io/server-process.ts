@@ -1,12 +1,13 @@
 // An echo server with one model. Its first thread stays free, so that it can report the usage of the process.
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { ModelName, Refusal } from './io-models.js';
+import type { ModelName } from './io-models.js';
 import { answerLab } from '../shared/echo/answer-lab.js';
 import { Refused } from '../shared/echo/libc.js';
 import { serveByNode } from './models/node.js';
 import { serveByThreadPool } from './models/thread-pool.js';
-import type { Accepted, ServerStart, ThreadPlan } from '../shared/echo/server-messages.js';
+import type { Refusal, ServerStart } from '../shared/echo/server-messages.js';
+import type { Accepted, ThreadPlan } from './thread-messages.js';
 
 const [, , name = 'node', portText = '0'] = process.argv;
 const model = name as ModelName;

@@ -6,7 +6,8 @@ import { serveByBusyPolling } from './models/busy-poll.js';
 import { serveByEpoll } from './models/epoll.js';
 import { serveByIoUring } from './models/io-uring.js';
 import { serveByPoll } from './models/poll.js';
-import type { Accepted, ServerStart, ThreadModel, ThreadPlan } from '../shared/echo/server-messages.js';
+import type { ServerStart } from '../shared/echo/server-messages.js';
+import type { Accepted, ThreadModel, ThreadPlan } from './thread-messages.js';
 import { listenOnLoopback, SOCK_NONBLOCK, type Listener } from './sockets.js';
 
 const tell = (message: ServerStart | Accepted): void => parentPort?.postMessage(message);

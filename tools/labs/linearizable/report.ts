@@ -1,8 +1,8 @@
-import type { Contradiction, LinearizableEvent, linearizableLab, LinearizableResult } from './lab.js';
+import { type Contradiction, linearizableLab } from './lab.js';
 import { maxHistoryMib, type HistoryNote } from './read-history.js';
 import { counted } from '#pictures/counted.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const noteTexts: Readonly<Record<HistoryNote, string>> = {
   'sorted-by-time':
@@ -10,11 +10,7 @@ const noteTexts: Readonly<Record<HistoryNote, string>> = {
   'faults-skipped': 'Lines about faults (process "nemesis") were skipped.',
 };
 
-export const linearizableTexts: LabTexts<
-  (typeof linearizableLab)['params'],
-  LinearizableEvent,
-  LinearizableResult
-> = {
+export const linearizableReport: LabReport = labReport(linearizableLab, {
   summary: 'decide whether a recorded history of a register is linearizable',
   params: { history: 'file with one JSON object a line, or with a JSON array of them' },
   help: `Format:
@@ -40,7 +36,7 @@ Exit code: 0 linearizable, 1 not linearizable, 2 unknown`,
     'not-linearizable': describeContradiction,
     unknown: ({ reason }) => `unknown: ${reason}`,
   },
-};
+});
 
 function describeContradiction({
   lines: [from, to],

@@ -1,40 +1,40 @@
 import type { LinearizableEvent, linearizableLab } from './lab.js';
 import { counted } from '#pictures/counted.js';
-import { labTexts, whole } from '../shared/texts/lab-texts.js';
+import { whole } from '#pictures/figures.js';
+import type { LabTexts } from '../shared/texts/lab-texts.js';
 
-export const linearizableTexts = labTexts<(typeof linearizableLab)['params'], LinearizableEvent>(
-  {
-    topic: 'Linearizability',
-    question: 'Did this database lie?',
-    explanation:
-      'A checker searches for an order of all recorded reads and writes that explains each result.',
-    params: { history: 'File of the history' },
-    steps: {
-      'read-history': () => 'Read the history',
-      search: ({ operations }) =>
-        `Search an order of ${operations === undefined ? 'the operations' : counted(operations, 'operation')}`,
-    },
-    verdicts: {
-      linearizable: () => 'Linearizable: one order explains every result.',
-      'not-linearizable': ({ key, lines }) =>
-        `Not linearizable: no order explains the operation on ${key} in line ${whole(lines[1])}.`,
-      unknown: ({ reason }) => `Unknown: ${reason}`,
-    },
+type Texts = LabTexts<(typeof linearizableLab)['params'], LinearizableEvent>;
+
+export const en: Texts = {
+  topic: 'Linearizability',
+  question: 'Did this database lie?',
+  explanation: 'A checker searches for an order of all recorded reads and writes that explains each result.',
+  params: { history: 'File of the history' },
+  steps: {
+    'read-history': () => 'Read the history',
+    search: ({ operations }) =>
+      `Search an order of ${operations === undefined ? 'the operations' : counted(operations, 'operation')}`,
   },
-  {
-    topic: '线性一致性',
-    question: '这个数据库说谎了吗？',
-    explanation: '检查器为所有记录的读写寻找一个顺序，使每个结果都说得通。',
-    params: { history: '历史记录文件' },
-    steps: {
-      'read-history': () => '读取历史记录',
-      search: ({ operations }) => `为 ${whole(operations)} 个操作寻找顺序`,
-    },
-    verdicts: {
-      linearizable: () => '可线性化：存在一个顺序能解释所有结果。',
-      'not-linearizable': ({ key, lines }) =>
-        `不可线性化：第 ${whole(lines[1])} 行对 ${key} 的操作无法解释。`,
-      unknown: ({ reason }) => `未知：${reason}`,
-    },
+  verdicts: {
+    linearizable: () => 'Linearizable: one order explains every result.',
+    'not-linearizable': ({ key, lines }) =>
+      `Not linearizable: no order explains the operation on ${key} in line ${whole(lines[1])}.`,
+    unknown: ({ reason }) => `Unknown: ${reason}`,
   },
-);
+};
+
+export const zh: Texts = {
+  topic: '线性一致性',
+  question: '这个数据库说谎了吗？',
+  explanation: '检查器为所有记录的读写寻找一个顺序，使每个结果都说得通。',
+  params: { history: '历史记录文件' },
+  steps: {
+    'read-history': () => '读取历史记录',
+    search: ({ operations }) => `为 ${whole(operations)} 个操作寻找顺序`,
+  },
+  verdicts: {
+    linearizable: () => '可线性化：存在一个顺序能解释所有结果。',
+    'not-linearizable': ({ key, lines }) => `不可线性化：第 ${whole(lines[1])} 行对 ${key} 的操作无法解释。`,
+    unknown: ({ reason }) => `未知：${reason}`,
+  },
+};

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { LabHost } from '#hosts/lab-host.js';
 import { EchoClient, type EchoCount } from '../shared/echo/echo-client.js';
-import { EchoServer } from '../io/echo-server.js';
-import type { Refusal } from '../io/io-models.js';
+import { EchoProcess } from '../shared/echo/echo-process.js';
+import type { Refusal } from '../shared/echo/server-messages.js';
 import type { Act, Lab, Step, Verdict } from '../shared/lab.js';
 import { requireResponses } from '#hosts/observe/require-responses.js';
 import { blockLoop, timeline, type ObservedLoop } from './block-loop.js';
@@ -128,7 +128,7 @@ async function measureThreads(
   emit: (event: NettyEvent) => void,
 ): Promise<MeasuredThreads | RefusedThreads> {
   emit({ kind: 'step', code: 'measure', model });
-  const server = new EchoServer(model, { program });
+  const server = new EchoProcess(program, model);
   host.defer(() => server.kill());
   const start = await server.start();
   if (start.kind === 'refused') return { model, refusal: start.refusal };

@@ -1,10 +1,10 @@
 import type { LoopModel } from './loop-models.js';
-import type { MeasuredThreads, NettyEvent, nettyLab, NettyResult } from './lab.js';
+import { type MeasuredThreads, nettyLab, type NettyResult } from './lab.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
-import { describeEchoes, describeRefusal } from '../io/report.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { describeEchoes, describeRefusal } from '../shared/echo/describe-echoes.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const models: Readonly<Record<LoopModel, string>> = {
   one: 'one event loop, which also does the work',
@@ -12,7 +12,7 @@ const models: Readonly<Record<LoopModel, string>> = {
   groups: 'a boss that accepts connections, and two event loops that serve them',
 };
 
-export const nettyTexts: LabTexts<(typeof nettyLab)['params'], NettyEvent, NettyResult> = {
+export const nettyReport: LabReport = labReport(nettyLab, {
   summary: "compare Netty's thread models, and block one thread",
   params: {
     models: 'thread models',
@@ -35,7 +35,7 @@ export const nettyTexts: LabTexts<(typeof nettyLab)['params'], NettyEvent, Netty
       `${model}: while a message took ${blockMs} ms, the slowest 1 % of the others on its event loop waited ${whole(sameLoopMs)} ms` +
       (otherLoopsMs === undefined ? '.' : `, and ${whole(otherLoopsMs)} ms on the other loop.`),
   },
-};
+});
 
 /** A column for each model. */
 function renderResult({ measured, refused, workUs, cores }: NettyResult): string {

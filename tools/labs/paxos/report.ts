@@ -1,18 +1,17 @@
-import type { ActSummary, PaxosRun, PaxosEvent, paxosLab, PaxosResult } from './lab.js';
+import { type ActSummary, type PaxosRun, type PaxosEvent, paxosLab } from './lab.js';
 import { paxosActTitle, paxosTexts as texts } from './scenario-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { paxosScenarios } from '#simulator/paxos/scenarios.js';
 import { counted } from '#pictures/counted.js';
-import { hasColour } from '#cli/status-line.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { indent, listSituations } from '../shared/report/scenario-text.js';
 
 const legend =
   '● state on disk   ★ chosen   ☠ crash   ○ restart   ✗ message that never arrived   ┄ arrives later';
 
-export const paxosTexts: LabTexts<(typeof paxosLab)['params'], PaxosEvent, PaxosResult> = {
+export const paxosReport: LabReport = labReport(paxosLab, {
   summary: 'follow the derivation of Paxos, one rule after the other',
   params: {
     scenario: 'step of the derivation',
@@ -34,12 +33,13 @@ export const paxosTexts: LabTexts<(typeof paxosLab)['params'], PaxosEvent, Paxos
   act: renderRun,
   result: ({ acts }) => renderOutcomes(acts),
   verdicts: { lesson: renderLesson },
-};
+  exported: { omittedParams: ['real', 'pace'] },
+});
 
-function renderRun({ act, members, events, omitted }: PaxosRun): string {
+function renderRun({ act, members, events, omitted }: PaxosRun, colour: boolean): string {
   const title = paxosActTitle(act, 'en');
   const more = omitted === 0 ? '' : `… and ${counted(omitted, 'more event')}\n`;
-  const diagram = drawDiagram(events, { lanes: members, legend, colour: hasColour() });
+  const diagram = drawDiagram(events, { lanes: members, legend, colour });
   return `\n${title === undefined ? '' : `${title}\n\n`}${diagram}${more}`.trimEnd();
 }
 

@@ -1,12 +1,5 @@
+import type { ScenarioText } from '../shared/texts/lab-texts.js';
 import type { PaxosScenario } from '#simulator/paxos/scenarios.js';
-
-/** The texts of a scenario, for the terminal and for the console. */
-export interface ScenarioText {
-  /** The rules of this step, and the situation. */
-  readonly situation: string;
-  /** The conclusion to draw from the scenario. It is true only if the simulated processes behave as expected. */
-  readonly lesson: string;
-}
 
 type Texts = Readonly<Record<PaxosScenario, ScenarioText>>;
 

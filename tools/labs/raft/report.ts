@@ -1,18 +1,17 @@
-import type { RaftRun, RaftEvent, raftLab } from './lab.js';
+import { type RaftRun, raftLab } from './lab.js';
 import { raftTexts as texts } from './scenario-texts.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { raftScenarios } from '#simulator/raft/scenarios.js';
 import { counted } from '#pictures/counted.js';
-import { hasColour } from '#cli/status-line.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { indent, listSituations } from '../shared/report/scenario-text.js';
 
 const legend =
   '★ elected, or committed   ● vote   ☠ crash   ○ restart   ✗ message that never arrived   Heartbeats are left out.';
 
-export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftRun> = {
+export const raftReport: LabReport = labReport(raftLab, {
   summary: 'show how Raft elects leaders and replicates a log',
   params: {
     scenario: 'situation to show',
@@ -28,8 +27,8 @@ export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftRun>
     process: ({ member, pid }) => `${member} is process ${pid}`,
   },
   heading: ({ scenario }) => `${scenario}\n${indent(texts.en[scenario].situation)}`,
-  act: ({ members, events }) =>
-    `\n${drawDiagram(events, { lanes: members, legend, colour: hasColour() })}`.trimEnd(),
+  act: ({ members, events }, colour) =>
+    `\n${drawDiagram(events, { lanes: members, legend, colour })}`.trimEnd(),
   result: renderResult,
   verdicts: {
     lesson: ({ scenario, ok, conflicts }) => {
@@ -39,7 +38,8 @@ export const raftTexts: LabTexts<(typeof raftLab)['params'], RaftEvent, RaftRun>
         : 'The run differs from the description of the scenario.';
     },
   },
-};
+  exported: { omittedParams: ['real', 'pace'] },
+});
 
 function renderResult({ members, leaders, committed, messages }: RaftRun): string {
   const logs = members.map((member) => [

@@ -1,5 +1,5 @@
 import type { RaftScenario } from '#simulator/raft/scenarios.js';
-import type { ScenarioText } from '../paxos/scenario-texts.js';
+import type { ScenarioText } from '../shared/texts/lab-texts.js';
 
 type Texts = Readonly<Record<RaftScenario, ScenarioText>>;
 

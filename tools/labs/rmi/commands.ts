@@ -16,16 +16,16 @@ import type { Endpoint } from './jrmp/transport.js';
 import { withCleanup, type Cleanup } from '#hosts/cleanup.js';
 import { readJvm } from './jvm-values.js';
 import { bindSharedObjects, declarations } from './shared-objects.js';
-import { duration, jsonOption, printJson, wholeNumber } from '#cli/options.js';
+import type { CommandParts } from '../shared/report/command-parts.js';
 import { describeJvm } from './jvm-text.js';
 import { describeMessage, describeResult, describeRmiEvent, eventToJson } from './describe-events.js';
 
 /** Commands for programs written in Java: `tristate lab rmi serve`, `call` and `jmx`. */
-export function addRmiCommands(lab: Command): void {
+export function addRmiCommands(lab: Command, parts: CommandParts): void {
   lab.enablePositionalOptions();
-  addServe(lab);
-  addCall(lab);
-  addJmx(lab);
+  addServe(lab, parts);
+  addCall(lab, parts);
+  addJmx(lab, parts);
 }
 
 interface ServeOptions {
@@ -37,7 +37,7 @@ interface ServeOptions {
   readonly json?: true;
 }
 
-function addServe(lab: Command): void {
+function addServe(lab: Command, { duration, wholeNumber }: CommandParts): void {
   lab
     .command('serve')
     .description('run a registry with two objects for Java clients, until Ctrl-C')
@@ -91,7 +91,7 @@ interface CallOptions {
   readonly json?: true;
 }
 
-function addCall(lab: Command): void {
+function addCall(lab: Command, parts: CommandParts): void {
   lab
     .command('call')
     .description('call a method of a remote object, which may run in Java')
@@ -99,10 +99,10 @@ function addCall(lab: Command): void {
     .argument('<method>', 'name, or the declaration in Java: "String sayHello(User user)"')
     .argument('[values...]', 'arguments as JSON; - is a listener that prints its messages')
     .option('--bytes', 'print each message, with its bytes')
-    .addOption(jsonOption())
+    .addOption(parts.jsonOption())
     .addHelpText('after', callHelp)
     .action((address: string, method: string, values: string[], options: CallOptions) =>
-      explainErrors(() => call(address, method, values, options)),
+      explainErrors(() => call(address, method, values, options, parts)),
     );
 }
 
@@ -115,6 +115,7 @@ async function call(
   name: string,
   texts: readonly string[],
   options: CallOptions,
+  { printJson }: CommandParts,
 ): Promise<void> {
   await withCleanup(async (cleanup) => {
     const showMessage = (message: TracedMessage): void =>
@@ -192,7 +193,7 @@ interface JmxOptions {
   readonly json?: true;
 }
 
-function addJmx(lab: Command): void {
+function addJmx(lab: Command, parts: CommandParts): void {
   lab
     .command('jmx')
     .description('read the state of a running JVM, for example of Kafka or Tomcat')
@@ -202,10 +203,10 @@ function addJmx(lab: Command): void {
     .option('--beans', 'list the names of all beans')
     .option('--user <name>', 'user, if the JVM requires one')
     .option('--password-file <file>', 'file with the password of that user')
-    .addOption(jsonOption())
+    .addOption(parts.jsonOption())
     .addHelpText('after', jmxHelp)
     .action((address: Endpoint, bean: string | undefined, attributes: string[], options: JmxOptions) =>
-      explainErrors(() => jmx(address, bean, attributes, options)),
+      explainErrors(() => jmx(address, bean, attributes, options, parts)),
     );
 }
 
@@ -225,6 +226,7 @@ async function jmx(
   bean: string | undefined,
   attributes: readonly string[],
   { beans, user, passwordFile, json }: JmxOptions,
+  { printJson }: CommandParts,
 ): Promise<void> {
   await withCleanup(async (cleanup) => {
     const password = passwordFile === undefined ? '' : readTextFile(passwordFile).trimEnd();

@@ -1,10 +1,11 @@
-import type { EndedClient, RmiEvent, rmiLab, RmiResult } from './lab.js';
+import { type EndedClient, rmiLab } from './lab.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { addRmiCommands } from './commands.js';
 
-export const rmiTexts: LabTexts<(typeof rmiLab)['params'], RmiEvent, RmiResult> = {
+export const rmiReport: LabReport = labReport(rmiLab, {
   summary: "end clients of a remote object, and measure when Java's RMI releases their references",
   params: {
     clients: 'processes that hold a reference',
@@ -34,7 +35,8 @@ export const rmiTexts: LabTexts<(typeof rmiLab)['params'], RmiEvent, RmiResult> 
         ? `The lease of ${leaseMs / 1_000} s has ended, and the server still holds the reference of a killed client.`
         : `After a kill, the lease of ${leaseMs / 1_000} s releases the reference within ${whole(maxMs)} ms.`,
   },
-};
+  addCommands: addRmiCommands,
+});
 
 function rowOf({ client, end, releasedMs }: EndedClient): string[] {
   return [

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { parseStamp } from '#hosts/front-door-view.js';
 import { rollingRestartLab, type RollingResult } from './lab.js';
 import { addUp, type LoadSeen } from './under-load.js';
-import { rollingRestartTexts } from './report.js';
+import { rollingRestartReport } from './report.js';
 
 const load: LoadSeen = {
   requests: 1_500,
@@ -29,9 +29,9 @@ const result: RollingResult = {
 };
 
 test('each restart is a row under the header', () => {
-  const row = rollingRestartTexts.act?.({ kind: 'act', code: 'restart', number: 1, ...restart });
+  const row = rollingRestartReport.act?.({ kind: 'act', code: 'restart', number: 1, ...restart });
   expect(row).toBe('      1  order-1               300          80     2,100            120    1,000');
-  expect(row).toHaveLength(rollingRestartTexts.heading?.({} as never).length ?? 0);
+  expect(row).toHaveLength(rollingRestartReport.heading?.({}).length ?? 0);
 });
 
 test('the lab fails if a request failed, an invariant is unknown, or a restart did not end', () => {

@@ -1,17 +1,13 @@
 import type { Restart } from './restart-member.js';
 import { counted } from '#pictures/counted.js';
-import type { RollingEvent, rollingRestartLab, RollingResult } from './lab.js';
+import { rollingRestartLab } from './lab.js';
 import { describeInvariants } from '#pictures/describe-verdict.js';
 import { renderCounts, whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const header = 'restart  process        drained ms  stopped ms  ready ms  in traffic ms  calm ms';
 
-export const rollingRestartTexts: LabTexts<
-  (typeof rollingRestartLab)['params'],
-  RollingEvent,
-  RollingResult
-> = {
+export const rollingRestartReport: LabReport = labReport(rollingRestartLab, {
   summary: 'replace one process after the other under load, and count failed requests',
   params: {
     rounds: 'number of restarts',
@@ -48,7 +44,7 @@ export const rollingRestartTexts: LabTexts<
     'requests-failed': ({ requests, failed }) => `${whole(failed)} of ${whole(requests)} requests failed.`,
     invariants: describeInvariants,
   },
-};
+});
 
 function renderRestart(act: Restart & { readonly number: number }): string {
   const { number, name, drainedMs, stoppedMs, readyMs, backMs, calmMs } = act;

@@ -2,15 +2,17 @@ import type { Command } from 'commander';
 import { Failure } from '#client/failure.js';
 import { plainName } from '#input/names.js';
 import type { CallReport } from './call-method.js';
-import { findLaunchedShop } from '#cli/find-shop.js';
-import { duration, jsonOption, printJson, stateOption, type CommonOptions } from '#cli/options.js';
+import type { CommandParts } from '../shared/report/command-parts.js';
 
-interface CallOptions extends CommonOptions {
+interface CallOptions {
+  readonly state: string;
+  readonly json?: true;
   readonly deadline: number;
 }
 
 /** `tristate lab rpc call`: one call to a service of the running shop. */
-export function addRpcCall(lab: Command): void {
+export function addRpcCall(lab: Command, parts: CommandParts): void {
+  const { duration, jsonOption, stateOption } = parts;
   lab
     .enablePositionalOptions()
     .command('call')
@@ -22,7 +24,9 @@ export function addRpcCall(lab: Command): void {
     .addOption(stateOption())
     .addOption(jsonOption())
     .addHelpText('after', callHelp)
-    .action(call);
+    .action((service: string, method: string, json: string, options: CallOptions) =>
+      call(service, method, json, options, parts),
+    );
 }
 
 const callHelp = `
@@ -33,7 +37,13 @@ const callHelp = `
 The shop needs separate services: stage 10, or stage 9 with \`up --transport rpc\`. The exit code is 0 after a success,
 and 1 after a failure or a timeout.`;
 
-async function call(service: string, method: string, json: string, options: CallOptions): Promise<void> {
+async function call(
+  service: string,
+  method: string,
+  json: string,
+  options: CallOptions,
+  { findLaunchedShop, printJson }: CommandParts,
+): Promise<void> {
   const request = parseRequest(json);
   const { control, launched } = findLaunchedShop(options.state);
   if (launched === undefined) throw new Failure('This command needs a shop on this machine.');

@@ -7,12 +7,13 @@ import {
   type ReplyLayer,
   workMs,
 } from './layers.js';
-import type { RpcEvent, rpcLab, RpcResult } from './lab.js';
+import { rpcLab } from './lab.js';
 import type { StepTimes, TransportName } from './steps.js';
 import { counted } from '#pictures/counted.js';
 import { renderTable } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { addRpcCall } from './commands.js';
 
 const layers: Readonly<Record<ReplyLayer | OverloadLayer, string>> = {
   text: 'bare text',
@@ -36,7 +37,7 @@ const steps = [
   'the caller continues',
 ];
 
-export const rpcTexts: LabTexts<(typeof rpcLab)['params'], RpcEvent, RpcResult> = {
+export const rpcReport: LabReport = labReport(rpcLab, {
   summary: 'repair a simple RPC protocol layer by layer, and time the ten steps of a call',
   params: {
     layers: 'run only the layers',
@@ -74,7 +75,8 @@ export const rpcTexts: LabTexts<(typeof rpcLab)['params'], RpcEvent, RpcResult> 
     steps: ({ totalsUs }) =>
       `A call takes ${whole(totalsUs.rpc)} µs over the RPC, ${whole(totalsUs.http)} µs over HTTP and ${whole(totalsUs.grpc)} µs over gRPC.`,
   },
-};
+  addCommands: addRpcCall,
+});
 
 function renderReplies(replies: readonly Replies[]): string {
   const callers = replies[0]?.callers ?? 0;

@@ -1,12 +1,12 @@
-import type { StoreLabEvent, StoreLabResult, storeLab } from './lab.js';
+import { storeLab } from './lab.js';
 import type { StoreRound } from './store-round.js';
 import { counted } from '#pictures/counted.js';
 import { whole } from '#pictures/figures.js';
-import type { LabTexts } from '../shared/report/lab-report.js';
+import { labReport, type LabReport } from '../shared/report/lab-report.js';
 
 const header = 'round  leader              term  write gap ms  acknowledged  lost  reads  stale registers';
 
-export const storeLabTexts: LabTexts<(typeof storeLab)['params'], StoreLabEvent, StoreLabResult> = {
+export const storeReport: LabReport = labReport(storeLab, {
   summary: 'break the leader of the replicated store repeatedly, and look for lost writes and stale reads',
   params: {
     fault:
@@ -40,7 +40,7 @@ export const storeLabTexts: LabTexts<(typeof storeLab)['params'], StoreLabEvent,
     unknown: ({ undecided }) =>
       `${counted(undecided, 'register has', 'registers have')} a history that is too long for a verdict. Use fewer clients.`,
   },
-};
+});
 
 function renderRound({ round, from, to, term, gapMs, acknowledged, lost, reads, stale }: StoreRound): string {
   return [

@@ -2,11 +2,11 @@ import { useSignal } from '@preact/signals';
 import type { RunKind } from '#contract/console/run-kinds.js';
 import type { RunState } from '#contract/console/runs.js';
 import { RecordingButton, RecordingMark } from '../parts/recording.js';
-import { StrategiesLink } from '../parts/strategies-link.js';
 import { EarlierRuns } from '../runs/earlier-runs.js';
 import { reasonAgainst, RunControls } from '../runs/run-controls.js';
 import { latestRunOf, runOf } from '../runs/run-store.js';
 import { activeRun } from '../shell/live.js';
+import { GeneralPicture } from './general-picture.js';
 import { LabHeader } from './lab-header.js';
 import type { LabView } from './lab-view.js';
 import { viewOf } from './lab-views.js';
@@ -30,7 +30,7 @@ export function LabPage({ kind }: { readonly kind: RunKind }) {
         {hasRecording(kind.id) && (
           <RecordingButton isFirst={!activeRun.value && reasonAgainst(kind) !== undefined} />
         )}
-        {['balancing', 'load'].includes(kind.id) && <StrategiesLink />}
+        {view.Link !== undefined && <view.Link />}
       </RunControls>
       {recorded !== undefined && !isExported && (
         <RecordingMark
@@ -49,7 +49,7 @@ export function LabPage({ kind }: { readonly kind: RunKind }) {
 }
 
 function Result({
-  view: { Picture, texts: names },
+  view: { Picture = GeneralPicture, texts: names },
   run,
 }: {
   readonly view: LabView;

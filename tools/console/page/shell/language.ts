@@ -30,7 +30,4 @@ export function count(value: number): string {
   return new Intl.NumberFormat(locales[language.value], { maximumFractionDigits: 0 }).format(value);
 }
 
-/** `38 ms`, or `2.4 s` from one second on. */
-export function duration(ms: number): string {
-  return ms < 1_000 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`;
-}
+export { duration } from '#pictures/figures.js';

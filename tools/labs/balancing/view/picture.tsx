@@ -4,9 +4,11 @@ import { counted } from '#pictures/counted.js';
 import { Bars } from '#console/page/parts/bars.js';
 import { TimeColumns } from '#console/page/parts/time-columns.js';
 import { duration, translations } from '#console/page/shell/language.js';
-import { whole } from '../../shared/texts/lab-texts.js';
-import { eventsOf, type PictureProps } from '#console/page/labs/lab-view.js';
-import { balancingTexts } from '../texts.js';
+import { whole } from '#pictures/figures.js';
+import { eventsOf, labTexts, type PictureProps } from '#console/page/labs/lab-view.js';
+import { en, zh } from '../texts.js';
+
+const balancingTexts = labTexts(en, zh);
 
 const texts = translations(
   {

@@ -5,8 +5,10 @@ import { OutcomeMark } from '#console/page/parts/outcome-mark.js';
 import { parameter } from '#console/page/shell/address.js';
 import { duration, translations } from '#console/page/shell/language.js';
 import { Link } from '#console/page/shell/link.js';
-import { CommitSimulation } from '../../shared/view/lazy-ring.js';
+import { lazyRing } from '../../shared/view/lazy-ring.js';
 import { eventsOf, type PictureProps } from '#console/page/labs/lab-view.js';
+
+const CommitSimulation = lazyRing(() => import('./commit-simulation.js'));
 
 const texts = translations(
   {

@@ -5,9 +5,11 @@ import { Bars } from '#console/page/parts/bars.js';
 import { TimeChart } from '#console/page/parts/time-chart.js';
 import type { Column } from '#console/page/parts/time-columns.js';
 import { duration, translations } from '#console/page/shell/language.js';
-import { whole } from '../../shared/texts/lab-texts.js';
-import { eventsOf, type PictureProps } from '#console/page/labs/lab-view.js';
-import { consistencyTexts } from '../texts.js';
+import { whole } from '#pictures/figures.js';
+import { eventsOf, labTexts, type PictureProps } from '#console/page/labs/lab-view.js';
+import { en, zh } from '../texts.js';
+
+const consistencyTexts = labTexts(en, zh);
 
 type Anomaly = keyof ReadsReport['anomalies'];
 

@@ -8,7 +8,10 @@ import { parameter, setParameters } from '#console/page/shell/address.js';
 import { duration, translations } from '#console/page/shell/language.js';
 import { LabHeader } from '#console/page/labs/lab-header.js';
 import { HeartbeatPicture } from './picture.js';
-import { heartbeatTexts } from '../texts.js';
+import { labTexts } from '#console/page/labs/lab-view.js';
+import { en, zh } from '../texts.js';
+
+const heartbeatTexts = labTexts(en, zh);
 
 const texts = translations(
   {

@@ -2,7 +2,10 @@ import type { JudgedTrace } from '../simulation/one-trace.js';
 import type { Judgement } from '#protocols/failure-detector/judge-trace.js';
 import { OutcomeMark } from '#console/page/parts/outcome-mark.js';
 import { duration, translations } from '#console/page/shell/language.js';
-import { heartbeatTexts } from '../texts.js';
+import { labTexts } from '#console/page/labs/lab-view.js';
+import { en, zh } from '../texts.js';
+
+const heartbeatTexts = labTexts(en, zh);
 
 const texts = translations(
   {

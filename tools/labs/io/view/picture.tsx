@@ -3,11 +3,15 @@ import type { ModelName } from '../io-models.js';
 import { counted } from '#pictures/counted.js';
 import { Bars } from '#console/page/parts/bars.js';
 import { translations } from '#console/page/shell/language.js';
-import { whole } from '../../shared/texts/lab-texts.js';
-import { eventsOf, type PictureProps, type Timed } from '#console/page/labs/lab-view.js';
-import { ioTexts } from '../texts.js';
-import { describeReason } from '../../shared/texts/reason-texts.js';
+import { whole } from '#pictures/figures.js';
+import { eventsOf, labTexts, type PictureProps, type Timed } from '#console/page/labs/lab-view.js';
+import { chineseLimits, en, limits, zh } from '../texts.js';
+import { chineseRefusals, refusals } from '../../shared/texts/echo-texts.js';
+import { sentenceFor } from '../../shared/texts/lab-texts.js';
 import { WaitingDrawing } from './waiting-drawing.js';
+
+const ioTexts = labTexts(en, zh);
+const reasons = translations({ ...limits, ...refusals }, { ...chineseLimits, ...chineseRefusals });
 
 type Measurement = Extract<IoEvent, { readonly code: 'measurement' }>;
 
@@ -85,7 +89,7 @@ function Model({ model, events, max }: ModelProps) {
         return (
           <p key={event.atMs}>
             {event.code === 'limited' && `${t.connections(event.connections)}: `}
-            {describeReason(reason)}
+            {sentenceFor(reasons(), reason)}
           </p>
         );
       })}

@@ -4,10 +4,14 @@ import type { NettyEvent } from '../lab.js';
 import { counted } from '#pictures/counted.js';
 import { Bars } from '#console/page/parts/bars.js';
 import { duration, translations } from '#console/page/shell/language.js';
-import { describeReason } from '../../shared/texts/reason-texts.js';
-import { whole } from '../../shared/texts/lab-texts.js';
-import { eventsOf, type PictureProps } from '#console/page/labs/lab-view.js';
-import { nettyTexts } from '../texts.js';
+import { chineseRefusals, refusals } from '../../shared/texts/echo-texts.js';
+import { sentenceFor } from '../../shared/texts/lab-texts.js';
+import { whole } from '#pictures/figures.js';
+import { eventsOf, labTexts, type PictureProps } from '#console/page/labs/lab-view.js';
+import { en, zh } from '../texts.js';
+
+const nettyTexts = labTexts(en, zh);
+const reasons = translations(refusals, chineseRefusals);
 
 type Threads = Extract<NettyEvent, { readonly code: 'threads' }>;
 
@@ -55,7 +59,7 @@ export function NettyPicture(props: PictureProps) {
             <section key={model} class="act">
               <h2>{nettyTexts().choices?.['models']?.[model]}</h2>
               <p class="muted">{t.ways[model]}</p>
-              {refusal !== undefined && <p>{describeReason(refusal)}</p>}
+              {refusal !== undefined && <p>{sentenceFor(reasons(), refusal)}</p>}
               {threads !== undefined && <Measured threads={threads} max={max} />}
             </section>
           );

@@ -3,10 +3,12 @@ import type { RpcEvent } from '../lab.js';
 import { counted } from '#pictures/counted.js';
 import { columnsFor, MarkField, type MarkKind, ordersPerMark } from '#console/page/parts/mark-field.js';
 import { duration, translations } from '#console/page/shell/language.js';
-import { whole } from '../../shared/texts/lab-texts.js';
+import { whole } from '#pictures/figures.js';
 import { eventsOf, type PictureProps } from '#console/page/labs/lab-view.js';
 import { CallPaths } from './call-paths.js';
-import { layerNames } from '../texts.js';
+import { chineseLayers, englishLayers } from '../texts.js';
+
+const layerNames = translations(englishLayers, chineseLayers);
 
 const texts = translations(
   {

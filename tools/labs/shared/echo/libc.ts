@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import type { Refusal } from '../../io/io-models.js';
+import type { Refusal } from './server-messages.js';
 
 /** Thrown by a model that the system refuses. */
 export class Refused extends Error {

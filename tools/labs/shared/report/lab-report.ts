@@ -1,5 +1,7 @@
+import type { Command } from 'commander';
 import type { z } from 'zod';
 import type { Lab, LabEvent } from '../lab.js';
+import type { CommandParts } from './command-parts.js';
 
 type OfKind<Event extends LabEvent, Kind extends LabEvent['kind']> = Extract<Event, { readonly kind: Kind }>;
 /** A text for each code of the union: a missing one does not compile. */
@@ -13,8 +15,8 @@ interface Choices {
   readonly json: readonly object[];
 }
 
-/** The English texts of a lab. */
-export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent, Result extends object> {
+/** A lab's command in the terminal: its help, and the way in which it prints the events. */
+interface ReportParts<Params extends z.ZodObject, Event extends LabEvent, Result extends object> {
   /** Begins with a verb: the help of the command. */
   readonly summary: string;
   readonly params: { readonly [Name in keyof z.output<Params>]-?: string };
@@ -26,7 +28,7 @@ export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent, Re
   /** Printed before the first act. */
   readonly heading?: (params: z.output<Params>) => string;
   /** Printed at the end of each act; without it, the result shows all of them. */
-  readonly act?: (act: OfKind<Event, 'act'>) => string;
+  readonly act?: (act: OfKind<Event, 'act'>, colour: boolean) => string;
   /** Empty if the acts show everything. */
   readonly result: (result: Result) => string;
   /** Fields that --json has in addition to those of the result. */
@@ -34,32 +36,40 @@ export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent, Re
   /** A page with plots: the option --html. */
   readonly page?: (result: Result) => string;
   readonly verdicts: TextOfEach<OfKind<Event, 'verdict'>>;
+  /** Adds subcommands, such as `tristate lab rmi serve`. */
+  readonly addCommands?: (lab: Command, parts: CommandParts) => void;
+  /** Defined if the page of `console --export` offers the lab. That page has no shop, so it omits some of the form. */
+  readonly exported?: {
+    readonly omittedParams?: ReadonlyArray<keyof z.output<Params>>;
+    readonly omittedChoices?: readonly string[];
+  };
 }
 
-/** The texts of any lab. */
-export interface AnyLabTexts {
+/** Any lab, with its `ReportParts`. */
+export interface LabReport {
+  readonly lab: Lab<z.ZodObject, LabEvent, object>;
   readonly summary: string;
   readonly params: Readonly<Record<string, string>>;
   readonly help?: string;
   readonly list?: () => Choices;
   readonly steps: Readonly<Record<string, (event: LabEvent) => string>>;
   readonly heading?: (params: object) => string;
-  readonly act?: (act: LabEvent) => string;
+  readonly act?: (act: LabEvent, colour: boolean) => string;
   readonly result: (result: object) => string;
   readonly json?: (result: object) => object;
   readonly page?: (result: object) => string;
   readonly verdicts: Readonly<Record<string, (event: LabEvent) => string>>;
+  readonly addCommands?: (lab: Command, parts: CommandParts) => void;
+  readonly exported?: {
+    readonly omittedParams?: readonly string[];
+    readonly omittedChoices?: readonly string[];
+  };
 }
 
-export interface LabEntry {
-  readonly lab: Lab<z.ZodObject, LabEvent, object>;
-  readonly texts: AnyLabTexts;
-}
-
-/** Checks that the texts belong to the lab. The result has no type parameters, so that labs fit in one list. */
-export function labEntry<Params extends z.ZodObject, Event extends LabEvent, Result extends object>(
+/** Checks that the parts belong to the lab. The result has no type parameters, so that labs fit in one list. */
+export function labReport<Params extends z.ZodObject, Event extends LabEvent, Result extends object>(
   lab: Lab<Params, Event, Result>,
-  texts: LabTexts<Params, Event, Result>,
-): LabEntry {
-  return { lab, texts } as unknown as LabEntry;
+  parts: ReportParts<Params, Event, Result>,
+): LabReport {
+  return { lab, ...parts } as unknown as LabReport;
 }

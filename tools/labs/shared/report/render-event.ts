@@ -2,7 +2,7 @@ import type { Capability } from '#hosts/lab-host.js';
 import { ShopInUse } from '#launcher/state/shop-lock.js';
 import type { LabEvent } from '../lab.js';
 import type { RunEvent } from '../run-lab.js';
-import type { AnyLabTexts } from './lab-report.js';
+import type { LabReport } from './lab-report.js';
 
 const capabilityTexts: Readonly<Record<Capability, string>> = {
   shop: 'a running shop: `npx tristate up`',
@@ -25,20 +25,24 @@ export function describeMissing(missing: readonly Capability[]): string {
 type RunVerdict = Extract<RunEvent, { readonly kind: 'verdict' }>;
 
 /** The text of an event, from the event alone. Intermediate figures have none. */
-export function renderEvent(texts: AnyLabTexts, event: LabEvent | RunEvent): string | undefined {
+export function renderEvent(
+  report: LabReport,
+  event: LabEvent | RunEvent,
+  colour = false,
+): string | undefined {
   switch (event.kind) {
     case 'step':
-      return 'params' in event ? texts.heading?.(event.params) : texts.steps[event.code]?.(event);
+      return 'params' in event ? report.heading?.(event.params) : report.steps[event.code]?.(event);
     case 'count':
       return undefined;
     case 'act':
-      return texts.act?.(event);
+      return report.act?.(event, colour);
     case 'result':
-      return ['', texts.result(event), ''].join('\n').trimEnd().concat('\n');
+      return ['', report.result(event), ''].join('\n').trimEnd().concat('\n');
     case 'verdict':
       return isEarlyEnd(event)
-        ? `✗ ${describeEarlyEnd(texts, event)}`
-        : `${markOf(event)} ${texts.verdicts[event.code]?.(event)}`;
+        ? `✗ ${describeEarlyEnd(report, event)}`
+        : `${markOf(event)} ${report.verdicts[event.code]?.(event)}`;
   }
 }
 
@@ -52,10 +56,10 @@ export function isEarlyEnd(event: LabEvent): event is RunVerdict {
   return ['unavailable', 'in-use', 'unfinished'].includes(event.code);
 }
 
-export function describeEarlyEnd(texts: AnyLabTexts, event: RunVerdict): string {
+export function describeEarlyEnd(report: LabReport, event: RunVerdict): string {
   if (event.code === 'unavailable') return `The lab needs ${describeMissing(event.missing)}.`;
   if (event.code === 'in-use') return new ShopInUse(event.run, event.pid).message;
   const { step, afterMs = 0, reason } = event;
   if (step === undefined) return `The lab ended early. ${reason}`;
-  return `The lab ended early: ${texts.steps[step.code]?.(step)}, not finished in ${afterMs / 1_000} s.`;
+  return `The lab ended early: ${report.steps[step.code]?.(step)}, not finished in ${afterMs / 1_000} s.`;
 }

@@ -1,6 +1,8 @@
 import type { EchoCount } from '../echo/echo-client.js';
+import type { Refusal } from '../echo/server-messages.js';
+import type { Sentences } from './lab-texts.js';
 import { counted } from '#pictures/counted.js';
-import { whole } from './lab-texts.js';
+import { whole } from '#pictures/figures.js';
 
 type Echoes = Omit<EchoCount, 'ms'>;
 
@@ -13,3 +15,20 @@ export function describeEchoesInChinese({ echoes, wrong, missing }: Echoes): str
   if (wrong + missing === 0) return `全部 ${whole(echoes)} 个回复都与发送的字节一致。`;
   return `${whole(wrong)} 个回复的字节有误，${whole(missing)} 条消息没有回复。`;
 }
+
+/** The reasons why a model has no figures at all. */
+export const refusals: Sentences<Refusal> = {
+  platform: ({ platform }) => `Not available on ${platform}: it calls Linux directly.`,
+  'no-native-calls': () => 'Not available: the package koffi is absent, or has no binary for this machine.',
+  'other-system': ({ call, counterpart }) => `Not called here: ${counterpart} takes the place of ${call}.`,
+  'system-call': ({ call, errno }) => `Refused by the system: ${call} returned ${errno}.`,
+  crash: () => 'The server crashed.',
+};
+
+export const chineseRefusals: Sentences<Refusal> = {
+  platform: ({ platform }) => `${platform} 上不可用：此模型直接调用 Linux。`,
+  'no-native-calls': () => '不可用：没有安装 koffi，或没有适合本机的二进制文件。',
+  'other-system': ({ call, counterpart }) => `此处不调用：${counterpart} 取代了 ${call}。`,
+  'system-call': ({ call, errno }) => `系统拒绝：${call} 返回 ${errno}。`,
+  crash: () => '服务器崩溃了。',
+};

@@ -1,13 +1,24 @@
 import type { z } from 'zod';
 import type { LabEvent, Unfinished } from '../lab.js';
 import type { InvariantsVerdict } from '#hosts/observe/invariants.js';
-import { translations } from '#console/page/shell/language.js';
 
 type OfKind<Event extends LabEvent, Kind extends LabEvent['kind']> = Extract<Event, { readonly kind: Kind }>;
 
+/** A sentence for each `code` of a union. */
+export type Sentences<Coded extends { readonly code: string }> = {
+  readonly [Code in Coded['code']]: (coded: Extract<Coded, { readonly code: Code }>) => string;
+};
+
+export function sentenceFor<Coded extends { readonly code: string }>(
+  sentences: Sentences<Coded>,
+  coded: Coded,
+): string {
+  return (sentences[coded.code as Coded['code']] as (coded: Coded) => string)(coded);
+}
+
 /**
  * The texts of a lab in one language. The types come from the lab itself, so that a new parameter, choice, step or
- * verdict without a text does not compile.
+ * verdict without a text does not compile. The terminal prints the English steps and verdicts too.
  */
 export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent> {
   /** The word that people look for, such as CAP. */
@@ -45,14 +56,10 @@ export interface AnyLabTexts {
   readonly verdicts: Readonly<Record<string, (verdict: object) => string>>;
 }
 
-export function labTexts<Params extends z.ZodObject, Event extends LabEvent>(
-  en: LabTexts<Params, Event>,
-  zh: LabTexts<Params, Event>,
-): () => AnyLabTexts {
-  return translations(en, zh) as unknown as () => AnyLabTexts;
-}
-
-/** 1,234 */
-export function whole(value: number | undefined): string {
-  return value === undefined ? '…' : Math.round(value).toLocaleString('en-US');
+/** The texts of a scenario, for the terminal and for the console. */
+export interface ScenarioText {
+  /** The rules of this step, and the situation. */
+  readonly situation: string;
+  /** The conclusion to draw from the scenario. It is true only if the simulated processes behave as expected. */
+  readonly lesson: string;
 }

@@ -3,8 +3,8 @@ import { lazy } from '#console/page/parts/lazy.js';
 import type { PictureProps } from '#console/page/labs/lab-view.js';
 import type { Simulation, View } from './simulation.js';
 
-/** A lab loads only the cores of its own protocols. */
-const newPicture = <Message, Shown extends View>(
+/** The picture of a simulated group of processes. A lab loads only the cores of its own protocols. */
+export const lazyRing = <Message, Shown extends View>(
   loadSimulation: () => Promise<{ readonly simulation: Simulation<Message, Shown> }>,
 ): FunctionComponent<PictureProps> =>
   lazy(async () => {
@@ -12,7 +12,3 @@ const newPicture = <Message, Shown extends View>(
     // The cast is safe, because `Ring` only passes a simulation the messages and views that this simulation produced.
     return ({ events }) => <Ring simulation={simulation as unknown as Simulation} events={events} />;
   });
-
-export const PaxosPicture = newPicture(() => import('../../paxos/view/paxos-simulation.js'));
-export const RaftPicture = newPicture(() => import('../../raft/view/raft-simulation.js'));
-export const CommitSimulation = newPicture(() => import('../../commit/view/commit-simulation.js'));

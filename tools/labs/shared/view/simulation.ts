@@ -1,6 +1,6 @@
 import type { FunctionComponent } from 'preact';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
-import type { ScenarioText } from '../../paxos/scenario-texts.js';
+import type { ScenarioText } from '../texts/lab-texts.js';
 import type { Member, MemberEffect } from '#protocols/consensus/member.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import type { Action } from '#simulator/group/action.js';

@@ -1,12 +1,12 @@
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { LauncherClient } from '#client/launcher-client.js';
 import { waitFor } from '#client/wait-for.js';
 import type { EvolveRun } from '#contract/evolve.js';
 import { findLiveRun } from '#launcher/state/run-record.js';
-import { listDifferences } from '../../tests/customer/audit.js';
-import { steadyOrders } from '../../tests/customer/plan.js';
-import { TestCustomer } from '../../tests/customer/test-customer.js';
+import { listDifferences } from '../../tests/support/customer/audit.js';
+import { steadyOrders } from '../../tests/support/customer/plan.js';
+import { TestCustomer } from '../../tests/support/customer/test-customer.js';
 import { describeMachine } from '../report/machine.js';
 import type { BenchShop } from '../shop/bench-shop.js';
 import { withDatabases } from '../shop/shop-databases.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { resendingFetch } from '#client/resending-fetch.js';
-import type { Progress } from '#bootstrap/progress.mjs';
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { deleteData } from '#launcher/state/data-folder.js';
@@ -13,7 +13,7 @@ import { findFreePorts } from '#launcher/system/ports.js';
 import { findLiveRun, type RunningProcess } from '#launcher/state/run-record.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import type { Mapping } from '#launcher/plan/values/mapping.js';
-import { stopWhenOrphaned } from '../../tests/containers/engine.js';
+import { stopWhenOrphaned } from '../../tests/all/containers/engine.js';
 
 const verdictSchema = z.object({
   ok: z.boolean(),

@@ -1,4 +1,4 @@
-// Every lab has one line here. The command line imports this file. bootstrap/page.mjs only reads the folder names, and
+// Every lab has one line here. The command line imports this file. bootstrap/build/page.mjs only reads the folder names, and
 // adds each lab's view to the console, so that no server code reaches the browser.
 // The console lists the labs in this order, which is the order of a talk.
 export { commitReport } from './commit/report.js';

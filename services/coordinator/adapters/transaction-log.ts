@@ -12,7 +12,7 @@ import type {
   LoggedOutcome,
   LoggedTransaction,
   LogOnDisk,
-} from '../domain/active-coordinator.js';
+} from '../domain/coordinator-log.js';
 import {
   moveMark,
   readHistory,

@@ -15,7 +15,6 @@ import evolve from '../recorded/evolve.json' with { type: 'json' };
 import { parameter, path, setParameters } from '../shell/address.js';
 import { isOffered } from '../shell/exported.js';
 import { language, money, translations } from '../shell/language.js';
-import { screenName } from '../shell/screens.js';
 import { writeBasket } from '../shop/basket-text.js';
 import { items, totalMinor } from '../shop/basket.js';
 import { placeOrder } from '../shop/orders.js';
@@ -79,8 +78,7 @@ export function SourceNote(): JSX.Element {
 
 function describeSource(): [source: string, explanation: string] {
   const t = texts();
-  const screen = screenName(path.value);
-  const subject = path.value.split('/')[2];
+  const [, screen, subject] = path.value.split('/');
   const format = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' });
   const recorded = (at: string | number): [string, string] => [
     t.recorded,

@@ -1,6 +1,6 @@
-// Every lab has one line here. The command line imports this file. bootstrap/build/page.mjs only reads the folder names, and
-// adds each lab's view to the console, so that no server code reaches the browser.
-// The console lists the labs in this order, which is the order of a talk.
+// Every lab has one line here. The console lists the labs in this order, which is the order of a talk.
+// The command line imports this file. bootstrap/build/page.mjs only reads the folder names from it, and adds each lab's
+// view to the console. So no server code reaches the browser.
 export { commitReport } from './commit/report.js';
 export { capReport } from './cap/report.js';
 export { failoverReport } from './failover/report.js';

@@ -70,6 +70,21 @@ describe('import rules', () => {
       "import { x } from '../host/redis-of-run.js';",
       'labs/heartbeat may not import tools/labs',
     ],
+    ['tools/cli/main.ts', "import { x } from '#labs/cap/lab.js';", 'may not import tools/labs'],
+    ['tools/labs/cap/report.ts', "import { x } from '#cli/main.js';", 'may not import tools/cli'],
+    ['tools/labs/cap/texts.ts', "import { x } from './lab.js';", 'cap/texts may not import tools/labs'],
+    ['tools/labs/cap/view/picture.tsx', "import { x } from '../lab.js';", 'may not import tools/labs'],
+    [
+      'tools/labs/cap/view/picture.tsx',
+      "import { x } from '../../io/texts.js';",
+      'may not import tools/labs',
+    ],
+    [
+      'tools/labs/cap/view/picture.tsx',
+      "import { x } from '#hosts/cleanup.js';",
+      'may not import tools/hosts',
+    ],
+    ['tools/labs/cap/view/picture.tsx', "import { z } from 'zod';", 'runs in a browser'],
   ])('reject in %s: %s', (file, text, message) => {
     expect(judge(file, text)).toEqual([expect.stringContaining(message)]);
   });
@@ -85,8 +100,12 @@ describe('import rules', () => {
     ['services/order/main.ts', "import { x } from '#services/control-plane/control-plane.module.js';"],
     ['bootstrap/tristate.mjs', "await import('../dist/tools/cli/main.js');"],
     ['tests/e2e/x.ts', "import { x } from '#services/order/domain/place-order.js';"],
-    ['tools/labs/lab.ts', "import { x } from './heartbeat/experiment.js';"],
-    ['tools/cli/main.ts', "import { x } from '#labs/heartbeat/experiment.js';"],
+    ['tools/labs/registry.ts', "import { x } from './heartbeat/report.js';"],
+    ['tools/cli/main.ts', "import { x } from '#labs/registry.js';"],
+    [
+      'tools/labs/cap/view/picture.tsx',
+      "import type { X } from '../lab.js'; import { x } from '../texts.js';",
+    ],
   ])('accept in %s: %s', (file, text) => {
     expect(judge(file, text)).toEqual([]);
   });

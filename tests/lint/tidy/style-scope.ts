@@ -1,6 +1,8 @@
 import type { Finding, TextFile } from './sources.js';
 
 const PAGE = /^tools\/console\/page\/([^/]+)\//;
+/** The view of a lab is a part of the screen `labs`. */
+const LAB_VIEW = /^tools\/labs\/[^/]+\/view\//;
 /** Folders whose styles are for all screens. */
 const SHARED = ['style', 'parts', 'shell', 'present', 'runs'];
 /** A load test looks like a lab. */
@@ -56,4 +58,4 @@ function classesIn(line: string): Set<string> {
 const isStyledBy = (screen: string | undefined, folder: string): boolean =>
   screen === folder || (screen !== undefined && ALSO_STYLED[screen] === folder);
 
-const folderOf = (path: string): string | undefined => PAGE.exec(path)?.[1];
+const folderOf = (path: string): string | undefined => (LAB_VIEW.test(path) ? 'labs' : PAGE.exec(path)?.[1]);

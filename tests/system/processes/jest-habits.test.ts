@@ -18,7 +18,11 @@ it("finds a test's source, as people and editors name it", () => {
 });
 
 it('finds a suite by the folder that it had in a release', () => {
-  const former = ['tests/npm-test/engine/place-order.test.ts', 'dist/tests/lint/tidy/page-size.test.js', 'tests/system/other-machines'];
+  const former = [
+    'tests/npm-test/engine/place-order.test.ts',
+    'dist/tests/lint/tidy/page-size.test.js',
+    'tests/system/other-machines',
+  ];
   expect([...former, 'tests/system/e2e', 'tests/system/e2e', 'tests/engines'].map(toSourcePath)).toEqual([
     'tests/npm-test/engine/place-order.test.ts',
     'tests/lint/tidy/page-size.test.ts',

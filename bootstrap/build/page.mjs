@@ -30,13 +30,17 @@ function listLabsWith(name) {
     .filter((lab) => existsSync(join(root, 'tools/labs', lab, 'view', name)));
 }
 
-/** An esbuild plugin that generates the module of labs/registered-views.d.ts. */
+/** An esbuild plugin that generates the module of labs/registered-views.d.ts, and the styles of these views. */
 const registeredViews = {
   name: 'registered-views',
   setup({ onResolve, onLoad }) {
     const namespace = 'registered-views';
     const resolveDir = join(root, 'tools/labs');
-    onResolve({ filter: /\/registered-views\.js$/ }, ({ path }) => ({ path, namespace }));
+    onResolve({ filter: /\/registered-views\.(js|css)$/ }, ({ path }) => ({ path, namespace }));
+    onLoad({ filter: /\.css$/, namespace }, () => {
+      const imports = listLabsWith('style.css').map((lab) => `@import './${lab}/view/style.css';`);
+      return { contents: imports.join(''), loader: 'css', resolveDir };
+    });
     onLoad({ filter: /\.js$/, namespace }, () => {
       const labs = listLabsWith('view.ts');
       const imports = labs.map(
@@ -75,7 +79,9 @@ const sharedModules = [
     (name) => `../parts/${name}.js`,
   ),
   '#labs/shared/view/columns.js',
+  ...(existsSync(join(root, 'tools/labs/heartbeat')) ? ['#labs/heartbeat/texts.js'] : []),
   '../labs/lab-header.js',
+  '../labs/lab-view.js',
   '../runs/other-run.js',
   '../shop/basket.js',
   '../shop/orders.js',

@@ -1,8 +1,8 @@
 import { judgeAct, type CapAct, capLab } from './lab.js';
-import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { renderCounts, whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 export const capReport: LabReport = labReport(capLab, {
   summary: 'cut off the replicas, kill the primary, and count rejected and lost orders',
@@ -11,31 +11,16 @@ export const capReport: LabReport = labReport(capLab, {
     clients: 'customers who order at the same time',
   },
   steps: {
-    'wait-for-servers': ({ synchronous }) => `${synchronous}: waiting for all database servers`,
-    'wait-for-orders': ({ synchronous }) => `${synchronous}: customers order`,
-    'cut-replicas': ({ synchronous, by }) =>
-      by === 'network'
-        ? `${synchronous}: cutting the network to the replicas`
-        : `${synchronous}: pausing the replicas, which the primary cannot distinguish from a cut network`,
-    'kill-primary': ({ synchronous, server }) =>
-      `${synchronous}: killing ${server}, reconnecting the replicas`,
-    'wait-for-primary': ({ synchronous }) => `${synchronous}: waiting for the promotion of a replica`,
-    'wait-for-replicas': ({ synchronous }) => `${synchronous}: waiting until all replicas follow`,
-    'check-orders': ({ synchronous }) => `${synchronous}: looking for each accepted order`,
+    ...en.steps,
+    'cut-replicas': (step) =>
+      en.steps['cut-replicas'](step) +
+      (step.by === 'pause' ? ' by a pause, which the primary cannot distinguish from a cut network' : ''),
+    'kill-primary': (step) => `${en.steps['kill-primary'](step)}, reconnecting the replicas`,
   },
+  stepPrefix: ({ synchronous }) => synchronous,
   result: ({ acts }) => renderActs(acts),
   json: ({ acts }) => ({ acts: acts.map((act) => ({ ...act, verdict: describeVerdict(act) })) }),
-  verdicts: {
-    consistent: ({ refused, seconds }) =>
-      `CP stays consistent: ${counted(refused, 'order was', 'orders were')} rejected in ${seconds} s without a replica, and no accepted order was lost.`,
-    inconsistent: ({ lost }) =>
-      `CP is not consistent: ${counted(lost, 'acknowledged order was', 'acknowledged orders were')} lost.`,
-    available: ({ accepted, lost, seconds }) =>
-      `AP stays available: ${counted(accepted, 'order was', 'orders were')} accepted in ${seconds} s without a replica, and ` +
-      (lost === 0
-        ? 'none of them was lost in this run.'
-        : `${counted(lost, 'of them was lost, although it', 'of them were lost, although each')} had been answered with 201.`),
-  },
+  verdicts: en.verdicts,
   // The exported page replays a recording.
   exported: { omittedParams: ['seconds', 'clients'] },
 });

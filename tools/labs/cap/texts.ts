@@ -12,23 +12,24 @@ export const en: Texts = {
     'The network separates the primary from its replicas. Then the primary crashes, and a replica takes over.',
   params: { seconds: 'Without replicas', clients: 'Customers' },
   steps: {
-    'wait-for-servers': () => 'All servers are up',
-    'wait-for-orders': () => 'Customers order',
-    'cut-replicas': () => 'Replicas are cut off',
-    'kill-primary': ({ server = 'the primary' }) => `Kill ${server}`,
-    'wait-for-primary': () => 'A replica is promoted',
-    'wait-for-replicas': () => 'All replicas follow it',
-    'check-orders': () => 'Look for each order',
+    'wait-for-servers': () => 'waiting for all servers',
+    'wait-for-orders': () => 'customers order',
+    'cut-replicas': () => 'cutting off the replicas',
+    'kill-primary': ({ server = 'the primary' }) => `killing ${server}`,
+    'wait-for-primary': () => 'waiting for a new primary',
+    'wait-for-replicas': () => 'waiting until all replicas follow',
+    'check-orders': () => 'looking for each accepted order',
   },
   verdicts: {
-    consistent: ({ refused }) =>
-      `Consistent: ${counted(refused, 'order was', 'orders were')} rejected, and no confirmed order is lost.`,
+    consistent: ({ refused, seconds }) =>
+      `CP stays consistent: ${counted(refused, 'order was', 'orders were')} rejected in ${seconds} s without a replica, and no accepted order was lost.`,
     inconsistent: ({ lost }) =>
-      `Not consistent: ${counted(lost, 'confirmed order is', 'confirmed orders are')} lost.`,
-    available: ({ accepted, lost }) =>
-      lost === 0
-        ? `Available: ${counted(accepted, 'order was', 'orders were')} confirmed, and none was lost this time.`
-        : `Available: ${counted(accepted, 'order was', 'orders were')} confirmed. ${counted(accepted - lost, 'of them is', 'of them are')} kept, and ${counted(lost, 'is', 'are')} lost.`,
+      `CP is not consistent: ${counted(lost, 'acknowledged order was', 'acknowledged orders were')} lost.`,
+    available: ({ accepted, lost, seconds }) =>
+      `AP stays available: ${counted(accepted, 'order was', 'orders were')} accepted in ${seconds} s without a replica, and ` +
+      (lost === 0
+        ? 'none of them was lost in this run.'
+        : `${counted(lost, 'of them was lost, although it', 'of them were lost, although each')} had been answered with 201.`),
   },
 };
 

@@ -3,6 +3,7 @@ import type { FailoverRound } from './failover-round.js';
 import { renderCounts, whole } from '#pictures/figures.js';
 import { describeInvariants } from '#pictures/describe-verdict.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 const header =
   'round  primary                   epoch  write gap ms  promoted ms  re-joined ms  acknowledged  lost';
@@ -18,30 +19,18 @@ export const failoverReport: LabReport = labReport(failoverLab, {
   help:
     'Exit code 1: an acknowledged order was lost although writes are synchronous, an invariant is violated, or a round did\n' +
     'not end. `cut` needs `npx tristate up --network-faults`.',
-  steps: {
-    'wait-for-servers': ({ round }) => `round ${round}: waiting for all database servers`,
-    'wait-for-orders': ({ round }) => `round ${round}: customers order`,
-    'break-primary': ({ round, fault, server }) => `round ${round}: ${fault} ${server}`,
-    'wait-for-primary': ({ round }) => `round ${round}: waiting for the promotion of a replica`,
-    'wait-for-writes': ({ round, server }) => `round ${round}: waiting for writes on ${server}`,
-    'wait-for-server': ({ round, server }) => `round ${round}: waiting until ${server} follows`,
-    'check-orders': ({ round, orders }) => `round ${round}: looking for ${whole(orders)} orders`,
-  },
+  steps: en.steps,
+  stepPrefix: ({ round }) => `round ${round}`,
   heading: () => header,
   act: renderRound,
   result: renderSummary,
   verdicts: {
-    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged orders was lost.`,
-    lost: (losses) => `${renderLosses(losses)}, although writes are synchronous.`,
-    'lost-asynchronously': (losses) =>
-      `${renderLosses(losses)}. The primary acknowledges writes before a replica has them; --synchronous flush waits for one.`,
+    ...en.verdicts,
+    'lost-asynchronously': (verdict) =>
+      `${en.verdicts['lost-asynchronously'](verdict)} With --synchronous flush, it waits for a replica.`,
     invariants: describeInvariants,
   },
 });
-
-function renderLosses({ acknowledged, lost }: { acknowledged: number; lost: number }): string {
-  return `${whole(lost)} of ${whole(acknowledged)} acknowledged orders ${lost === 1 ? 'was' : 'were'} lost`;
-}
 
 function renderRound(act: FailoverRound): string {
   const { round, from, to, epoch, gapMs, promotedMs, rejoinedMs, acknowledged, lost } = act;

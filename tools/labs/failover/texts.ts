@@ -2,6 +2,10 @@ import type { FailoverEvent, failoverLab } from './lab.js';
 import { whole } from '#pictures/figures.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
 
+function describeLosses({ acknowledged, lost }: { acknowledged: number; lost: number }): string {
+  return `${whole(lost)} of ${whole(acknowledged)} acknowledged orders ${lost === 1 ? 'was' : 'were'} lost`;
+}
+
 type Texts = LabTexts<(typeof failoverLab)['params'], FailoverEvent>;
 
 export const en: Texts = {
@@ -14,20 +18,20 @@ export const en: Texts = {
     synchronous: { none: 'the primary only', flush: 'a replica’s disk', remote_apply: 'a replica’s data' },
   },
   steps: {
-    'wait-for-servers': () => 'All servers are up',
-    'wait-for-orders': () => 'Customers order',
-    'break-primary': ({ server = 'the primary' }) => `Break ${server}`,
-    'wait-for-primary': () => 'A replica is promoted',
-    'wait-for-writes': () => 'Orders succeed again',
-    'wait-for-server': ({ server = 'The old primary' }) => `${server} follows`,
-    'check-orders': () => 'Look for each order',
+    'wait-for-servers': () => 'waiting for all servers',
+    'wait-for-orders': () => 'customers order',
+    'break-primary': ({ server = 'the primary' }) => `breaking ${server}`,
+    'wait-for-primary': () => 'waiting for a new primary',
+    'wait-for-writes': ({ server = 'the new primary' }) => `waiting for writes on ${server}`,
+    'wait-for-server': ({ server = 'the old primary' }) => `waiting until ${server} follows`,
+    'check-orders': ({ orders }) =>
+      `looking for ${orders === undefined ? 'each order' : `${whole(orders)} orders`}`,
   },
   verdicts: {
-    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} confirmed orders is lost.`,
-    lost: ({ acknowledged, lost }) =>
-      `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, although writes wait for a replica.`,
-    'lost-asynchronously': ({ acknowledged, lost }) =>
-      `Lost: ${whole(lost)} of ${whole(acknowledged)} confirmed orders, which no replica had yet.`,
+    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged orders was lost.`,
+    lost: (losses) => `${describeLosses(losses)}, although writes are synchronous.`,
+    'lost-asynchronously': (losses) =>
+      `${describeLosses(losses)}. The primary acknowledges writes before a replica has them.`,
   },
 };
 

@@ -1,9 +1,9 @@
 import type { Restart } from './restart-member.js';
-import { counted } from '#pictures/counted.js';
 import { rollingRestartLab } from './lab.js';
 import { describeInvariants } from '#pictures/describe-verdict.js';
 import { renderCounts, whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 const header = 'restart  process        drained ms  stopped ms  ready ms  in traffic ms  calm ms';
 
@@ -19,16 +19,7 @@ export const rollingRestartReport: LabReport = labReport(rollingRestartLab, {
     'The rate rises for 20 s before the measurement. Each process is drained and stopped, and the launcher restarts it.\n' +
     'The next one follows when the shop is calm (no instance is overloaded or in its slow start), or after 20 s.\n' +
     'Exit code 1: a request failed, an invariant is violated, or a process did not restart.',
-  steps: {
-    'open-accounts': ({ clients }) => `${counted(clients, 'customer opens', 'customers open')} an account`,
-    'raise-rate': ({ rate, seconds }) =>
-      `raising the rate to ${whole(rate)} requests per second, ${seconds} s`,
-    'start-load': () => 'starting the load',
-    drain: ({ server }) => `draining ${server}`,
-    restart: ({ server }) => `restarting ${server}`,
-    'wait-for-requests': ({ server }) => `waiting until ${server} gets requests`,
-    'wait-for-calm': ({ server }) => `waiting until the shop is calm after the start of ${server}`,
-  },
+  steps: en.steps,
   heading: () => header,
   act: renderRestart,
   result: ({ load }) => {
@@ -39,11 +30,7 @@ export const rollingRestartReport: LabReport = labReport(rollingRestartLab, {
       `retried  ${whole(load.retries)} on a new connection, because the server had closed the idle one`,
     ].join('\n');
   },
-  verdicts: {
-    'nothing-failed': ({ requests }) => `None of ${whole(requests)} requests failed.`,
-    'requests-failed': ({ requests, failed }) => `${whole(failed)} of ${whole(requests)} requests failed.`,
-    invariants: describeInvariants,
-  },
+  verdicts: { ...en.verdicts, invariants: describeInvariants },
 });
 
 function renderRestart(act: Restart & { readonly number: number }): string {

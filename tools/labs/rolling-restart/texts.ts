@@ -10,14 +10,14 @@ export const en: Texts = {
   explanation: 'The processes restart one after the other while visitors browse and order.',
   params: { rounds: 'Restarts', rate: 'Requests', services: 'Services', scenario: 'Mix' },
   steps: {
-    'open-accounts': () => 'Customers open accounts',
-    'raise-rate': ({ seconds }) =>
-      seconds === undefined ? 'Raise the rate' : `Raise the rate, ${seconds} s`,
-    'start-load': () => 'Start to measure',
-    drain: ({ server = 'one process' }) => `Drain ${server}`,
-    restart: ({ server = 'it' }) => `Restart ${server}`,
-    'wait-for-requests': () => 'Requests arrive again',
-    'wait-for-calm': () => 'The shop is calm',
+    'open-accounts': () => 'customers open accounts',
+    'raise-rate': ({ rate, seconds }) =>
+      `raising the rate${rate === undefined ? '' : ` to ${whole(rate)}/s, ${seconds} s`}`,
+    'start-load': () => 'starting the load',
+    drain: ({ server = 'a process' }) => `draining ${server}`,
+    restart: ({ server = 'the process' }) => `restarting ${server}`,
+    'wait-for-requests': ({ server = 'the process' }) => `waiting until ${server} gets requests`,
+    'wait-for-calm': () => 'waiting until the shop is calm',
   },
   verdicts: {
     'nothing-failed': ({ requests }) => `None of ${whole(requests)} requests failed.`,

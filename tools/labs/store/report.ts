@@ -1,8 +1,8 @@
 import { storeLab } from './lab.js';
 import type { StoreRound } from './store-round.js';
-import { counted } from '#pictures/counted.js';
 import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 const header = 'round  leader              term  write gap ms  acknowledged  lost  reads  stale registers';
 
@@ -17,29 +17,13 @@ export const storeReport: LabReport = labReport(storeLab, {
   help:
     'Exit code 1: an acknowledged write was lost, a read was stale, or a round did not end. `cut` needs\n' +
     '`npx tristate up --network-faults`, and `disk` needs Linux.',
-  steps: {
-    'wait-for-members': ({ round }) => `round ${round}: waiting until all members follow a leader`,
-    'wait-for-writes': ({ round }) => `round ${round}: clients write and read`,
-    'break-leader': ({ round, fault, member }) => `round ${round}: ${fault} ${member}`,
-    'wait-for-leader': ({ round }) => `round ${round}: waiting for another leader`,
-    'wait-for-member': ({ round, member }) => `round ${round}: waiting until ${member} follows`,
-    'check-history': ({ round, operations }) => `round ${round}: checking ${whole(operations)} operations`,
-  },
+  steps: en.steps,
+  stepPrefix: ({ round }) => `round ${round}`,
   heading: () => header,
   act: renderRound,
   result: ({ summary: { medianGapMs, maxGapMs } }) =>
     `write gap  median ${whole(medianGapMs)} ms, max ${whole(maxGapMs)} ms`,
-  verdicts: {
-    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged writes was lost.`,
-    lost: ({ acknowledged, lost }) =>
-      `${whole(lost)} of ${whole(acknowledged)} acknowledged writes ${lost === 1 ? 'was' : 'were'} lost.`,
-    linearizable: ({ reads }) =>
-      `None of ${whole(reads)} reads was stale: one order of all operations explains each response.`,
-    stale: ({ stale }) =>
-      `${counted(stale, 'register has', 'registers have')} a read that no order of the operations explains.`,
-    unknown: ({ undecided }) =>
-      `${counted(undecided, 'register has', 'registers have')} a history that is too long for a verdict. Use fewer clients.`,
-  },
+  verdicts: en.verdicts,
 });
 
 function renderRound({ round, from, to, term, gapMs, acknowledged, lost, reads, stale }: StoreRound): string {

@@ -1,3 +1,4 @@
+import { counted } from '#pictures/counted.js';
 import type { storeLab, StoreLabEvent } from './lab.js';
 import { whole } from '#pictures/figures.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
@@ -13,19 +14,24 @@ export const en: Texts = {
     fault: { kill: 'crash', pause: 'pause', cut: 'cut network', disk: 'full disk' },
   },
   steps: {
-    'wait-for-members': () => 'All members follow a leader',
-    'wait-for-writes': () => 'Clients write and read',
-    'break-leader': ({ member = 'the leader' }) => `Break ${member}`,
-    'wait-for-leader': () => 'Another member leads',
-    'wait-for-member': ({ member = 'The old leader' }) => `${member} follows`,
-    'check-history': () => 'Check each response',
+    'wait-for-members': () => 'waiting until all members follow a leader',
+    'wait-for-writes': () => 'clients write and read',
+    'break-leader': ({ member = 'the leader' }) => `breaking ${member}`,
+    'wait-for-leader': () => 'waiting for another leader',
+    'wait-for-member': ({ member = 'the old leader' }) => `waiting until ${member} follows`,
+    'check-history': ({ operations }) =>
+      `checking ${operations === undefined ? 'all' : whole(operations)} operations`,
   },
   verdicts: {
-    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged writes is lost.`,
-    lost: ({ acknowledged, lost }) => `Lost: ${whole(lost)} of ${whole(acknowledged)} acknowledged writes.`,
-    linearizable: ({ reads }) => `None of ${whole(reads)} reads was stale.`,
-    stale: () => 'A read was stale: no order of the operations explains it.',
-    unknown: () => 'The histories are too long for a verdict.',
+    'nothing-lost': ({ acknowledged }) => `None of ${whole(acknowledged)} acknowledged writes was lost.`,
+    lost: ({ acknowledged, lost }) =>
+      `${whole(lost)} of ${whole(acknowledged)} acknowledged writes ${lost === 1 ? 'was' : 'were'} lost.`,
+    linearizable: ({ reads }) =>
+      `None of ${whole(reads)} reads was stale: one order of all operations explains each response.`,
+    stale: ({ stale }) =>
+      `${counted(stale, 'register has', 'registers have')} a read that no order of the operations explains.`,
+    unknown: ({ undecided }) =>
+      `${counted(undecided, 'register has', 'registers have')} a history that is too long for a verdict. Use fewer clients.`,
   },
 };
 

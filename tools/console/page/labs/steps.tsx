@@ -6,6 +6,8 @@ import { wordsOf } from '#pictures/code-as-words.js';
 
 const texts = translations({ steps: 'Steps' }, { steps: '步骤' });
 
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
 interface StepsProps {
   readonly codes: readonly string[];
   readonly run: RunState | undefined;
@@ -18,7 +20,7 @@ export function Steps({ codes, run, texts: names }: StepsProps) {
     <ol class="steps" aria-label={texts().steps}>
       {followSteps(codes, run?.events ?? []).map(({ code, state, event }) => (
         <li key={code} class={state} aria-current={state === 'current' ? 'step' : undefined}>
-          {names[code]?.(event ?? {}) ?? wordsOf(code)}
+          {capitalize(names[code]?.(event ?? {}) ?? wordsOf(code))}
         </li>
       ))}
     </ol>

@@ -24,7 +24,10 @@ interface ReportParts<Params extends z.ZodObject, Event extends LabEvent, Result
   readonly help?: string;
   /** Printed by --list: the choices in detail. */
   readonly list?: () => Choices;
+  /** The English steps of `texts.ts`. A report may add details to a step or to a verdict. */
   readonly steps: TextOfEach<OfKind<Event, 'step'>>;
+  /** Printed before each step: the round or the mode to which the step belongs. */
+  readonly stepPrefix?: (step: OfKind<Event, 'step'>) => string;
   /** Printed before the first act. */
   readonly heading?: (params: z.output<Params>) => string;
   /** Printed at the end of each act; without it, the result shows all of them. */
@@ -53,6 +56,7 @@ export interface LabReport {
   readonly help?: string;
   readonly list?: () => Choices;
   readonly steps: Readonly<Record<string, (event: LabEvent) => string>>;
+  readonly stepPrefix?: (step: LabEvent) => string;
   readonly heading?: (params: object) => string;
   readonly act?: (act: LabEvent, colour: boolean) => string;
   readonly result: (result: object) => string;

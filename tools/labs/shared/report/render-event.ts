@@ -32,7 +32,7 @@ export function renderEvent(
 ): string | undefined {
   switch (event.kind) {
     case 'step':
-      return 'params' in event ? report.heading?.(event.params) : report.steps[event.code]?.(event);
+      return 'params' in event ? report.heading?.(event.params) : describeStep(report, event);
     case 'count':
       return undefined;
     case 'act':
@@ -44,6 +44,11 @@ export function renderEvent(
         ? `✗ ${describeEarlyEnd(report, event)}`
         : `${markOf(event)} ${report.verdicts[event.code]?.(event)}`;
   }
+}
+
+function describeStep({ steps, stepPrefix }: LabReport, step: LabEvent): string | undefined {
+  const text = steps[step.code]?.(step);
+  return text === undefined || stepPrefix === undefined ? text : `${stepPrefix(step)}: ${text}`;
 }
 
 function markOf(verdict: LabEvent): string {
@@ -61,5 +66,5 @@ export function describeEarlyEnd(report: LabReport, event: RunVerdict): string {
   if (event.code === 'in-use') return new ShopInUse(event.run, event.pid).message;
   const { step, afterMs = 0, reason } = event;
   if (step === undefined) return `The lab ended early. ${reason}`;
-  return `The lab ended early: ${report.steps[step.code]?.(step)}, not finished in ${afterMs / 1_000} s.`;
+  return `The lab ended early: ${describeStep(report, step)}, not finished in ${afterMs / 1_000} s.`;
 }

@@ -32,7 +32,10 @@ export interface LabTexts<Params extends z.ZodObject, Event extends LabEvent> {
       Record<Extract<z.output<Params>[Name], string>, string>
     >;
   };
-  /** Also shown before the step begins, when its details are unknown. */
+  /**
+   * The console also shows a step before it begins, when its details are unknown. An English step begins in lower case,
+   * because the terminal prints it within a line.
+   */
   readonly steps: {
     readonly [Code in OfKind<Event, 'step'>['code']]: (
       details: Partial<Extract<Event, { readonly kind: 'step'; readonly code: Code }>>,

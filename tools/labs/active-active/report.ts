@@ -1,10 +1,9 @@
 import { activeActiveLab, type ActiveActiveResult } from './lab.js';
-import type { MergeAct } from './merge-act.js';
 import type { MergeRule } from './merge-rules.js';
-import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { describeLink, describeLosses, en } from './texts.js';
 
 const rules: Readonly<Record<MergeRule, string>> = {
   'apply-remote': 'the row that arrives last remains',
@@ -25,20 +24,10 @@ export const activeActiveReport: LabReport = labReport(activeActiveLab, {
   help: `Rules:\n${Object.entries(rules)
     .map(([name, text]) => `  ${name.padEnd(14)}${text}`)
     .join('\n')}`,
-  steps: {
-    'start-regions': () => 'starting two PostgreSQL primaries',
-    sell: ({ rule, link }) => `${rule}: selling in both regions, ${describeLink(link)}`,
-  },
+  steps: en.steps,
   result: renderResult,
-  verdicts: {
-    rule: ({ rule, forgotten, soldTwice, rejected }) =>
-      `${rule}: ${rules[rule]}. ${describeLosses({ forgotten, soldTwice, rejected })}`,
-  },
+  verdicts: { rule: (verdict) => `${verdict.rule}: ${rules[verdict.rule]}. ${describeLosses(verdict)}` },
 });
-
-function describeLink(link: MergeAct['link']): string {
-  return link === 'cut' ? 'cut, then connected' : 'connected';
-}
 
 function renderResult({ acts }: ActiveActiveResult): string {
   const header = ['', '', 'sold', 'forgotten', 'sold twice', 'rejected', 'conflicts', 'equal after'];
@@ -50,21 +39,4 @@ function renderResult({ acts }: ActiveActiveResult): string {
     equalAfterMs === null ? 'never' : `${(equalAfterMs / 1_000).toFixed(1)} s`,
   ]);
   return alignColumns([header, ...rows]).join('\n');
-}
-
-function describeLosses({
-  forgotten,
-  soldTwice,
-  rejected,
-}: Pick<MergeAct, 'forgotten' | 'soldTwice' | 'rejected'>): string {
-  const parts = [
-    ...(forgotten > 0
-      ? [`${counted(forgotten, 'confirmed sale is', 'confirmed sales are')} missing in the stock`]
-      : []),
-    ...(soldTwice > 0 ? [`${counted(soldTwice, 'piece was', 'pieces were')} sold twice`] : []),
-    ...(rejected > 0
-      ? [`${counted(rejected, 'order was', 'orders were')} rejected although pieces were left`]
-      : []),
-  ];
-  return parts.length === 0 ? 'Nothing was lost.' : `${parts.join(', and ')}.`;
 }

@@ -1,7 +1,29 @@
 import type { ActiveActiveEvent, activeActiveLab } from './lab.js';
+import type { MergeAct } from './merge-act.js';
 import { counted } from '#pictures/counted.js';
 import { whole } from '#pictures/figures.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
+
+export function describeLink(link: MergeAct['link']): string {
+  return link === 'cut' ? 'cut, then connected' : 'connected';
+}
+
+export function describeLosses({
+  forgotten,
+  soldTwice,
+  rejected,
+}: Pick<MergeAct, 'forgotten' | 'soldTwice' | 'rejected'>): string {
+  const parts = [
+    ...(forgotten > 0
+      ? [`${counted(forgotten, 'confirmed sale is', 'confirmed sales are')} missing in the stock`]
+      : []),
+    ...(soldTwice > 0 ? [`${counted(soldTwice, 'piece was', 'pieces were')} sold twice`] : []),
+    ...(rejected > 0
+      ? [`${counted(rejected, 'order was', 'orders were')} rejected although pieces were left`]
+      : []),
+  ];
+  return parts.length === 0 ? 'Nothing was lost.' : `${parts.join(', and ')}.`;
+}
 
 type Texts = LabTexts<(typeof activeActiveLab)['params'], ActiveActiveEvent>;
 
@@ -19,12 +41,12 @@ export const en: Texts = {
     },
   },
   steps: {
-    'start-regions': () => 'Start two databases',
-    sell: ({ rule = '' }) => `Sell in both regions ${rule}`.trim(),
+    'start-regions': () => 'starting two PostgreSQL primaries',
+    sell: ({ rule, link }) =>
+      `selling in both regions${link === undefined ? '' : ` under ${rule}, ${describeLink(link)}`}`,
   },
   verdicts: {
-    rule: ({ rule, forgotten, soldTwice, rejected }) =>
-      `${rule}: ${counted(forgotten, 'sale')} forgotten, ${whole(soldTwice)} sold twice, ${whole(rejected)} rejected while pieces were left.`,
+    rule: (verdict) => `${verdict.rule}: ${describeLosses(verdict)}`,
   },
 };
 

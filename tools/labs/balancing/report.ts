@@ -8,6 +8,7 @@ import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
 import { counted } from '#pictures/counted.js';
 import { renderTable } from '#pictures/text-table.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 const header = [
   ...['strategy', 'chosen by', 'shares %', 'fairness', 'p50 ms', 'p95', 'p99', 'p99.9'],
@@ -64,17 +65,11 @@ export const balancingReport: LabReport = labReport(balancingLab, {
       .join('\n')}\n\n` +
     'The lab needs nginx and no running shop. nginx runs the strategies that it supports. A client that selects its back ends\n' +
     'itself runs least-request, ewma and pinned.',
-  steps: {
-    measure: ({ scenario, strategy, round }) => `${scenario}, round ${round}: ${strategy}`,
-    'measure-moved': ({ scenario, strategy }) =>
-      `${scenario}: clients that move under ${strategy} if a back end leaves`,
-  },
+  steps: en.steps,
+  stepPrefix: ({ scenario }) => scenario,
   act: renderScenario,
   result: () => '',
-  verdicts: {
-    'lowest-p99': ({ scenario, strategies, p99Ms }) =>
-      `${scenario}: lowest p99 with ${strategies.join(', ')} (${p99Ms.toFixed(1)} ms).`,
-  },
+  verdicts: en.verdicts,
   page: ({ results }) => renderBalancingPage(results, new Date()),
 });
 

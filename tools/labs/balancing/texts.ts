@@ -28,12 +28,14 @@ export const en: Texts = {
     },
   },
   steps: {
-    measure: ({ strategy, round }) => (strategy === undefined ? 'Measure' : `${strategy}, round ${round}`),
-    'measure-moved': () => 'Remove a back end',
+    measure: ({ strategy, round }) =>
+      `measuring${strategy === undefined ? '' : ` ${strategy}, round ${round}`}`,
+    'measure-moved': ({ strategy }) =>
+      `removing a back end${strategy === undefined ? '' : ` under ${strategy}`}`,
   },
   verdicts: {
-    'lowest-p99': ({ strategies, p99Ms }) =>
-      `The slowest 1 % of the requests wait least with ${strategies.join(', ')}: ${p99Ms.toFixed(0)} ms.`,
+    'lowest-p99': ({ scenario, strategies, p99Ms }) =>
+      `${scenario}: the slowest 1 % of the requests wait least with ${strategies.join(', ')} (${p99Ms.toFixed(1)} ms).`,
   },
 };
 

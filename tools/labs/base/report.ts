@@ -1,10 +1,10 @@
 import { baseLab, type BaseResult } from './lab.js';
 import type { Ending, KindSummary, Summary } from './tally.js';
-import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { describeInvariants } from '#pictures/describe-verdict.js';
 import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 export const baseReport: LabReport = labReport(baseLab, {
   summary: 'overload the shop, with and without load shedding, and count responses in time',
@@ -14,30 +14,12 @@ export const baseReport: LabReport = labReport(baseLab, {
     deadline: 'time after which a response is too late',
     pages: 'product pages for each order',
   },
-  steps: {
-    'open-accounts': ({ customers }) =>
-      `${counted(customers, 'customer opens', 'customers open')} an account`,
-    'warm-up': ({ seconds }) => `warming up for ${seconds} s, then searching for the capacity`,
-    'measure-capacity': ({ perSecond, seconds }) =>
-      `${whole(perSecond)} requests per second, which is the capacity, ${seconds} s`,
-    overload: ({ perSecond, seconds }) =>
-      `${whole(perSecond)} requests per second without load shedding, ${seconds} s`,
-    'overload-with-shedding': ({ perSecond, seconds }) =>
-      `${whole(perSecond)} requests per second with load shedding, ${seconds} s`,
-    rest: () => 'waiting until the shop has finished its work',
-    'no-rest': ({ afterSeconds }) =>
-      `the shop is still busy after ${afterSeconds} s: this disturbs the next figures`,
-  },
+  steps: en.steps,
   result: renderLoads,
   json: ({ verdict }) => ({
     brokenLaws: (verdict?.laws ?? []).filter(({ ok }) => !ok).map(({ name }) => name),
   }),
-  verdicts: {
-    goodput: ({ orders }) =>
-      `Under overload the shop kept ${percent(orders.without)} of its order throughput without load shedding, ` +
-      `and ${percent(orders.with)} with it.`,
-    invariants: describeInvariants,
-  },
+  verdicts: { ...en.verdicts, invariants: describeInvariants },
 });
 
 /** A column for each load. */
@@ -93,8 +75,4 @@ function latencies({ p50Ms, p99Ms, goodputPerSecond }: KindSummary): string {
 
 function ms(value: number | undefined): string {
   return value === undefined ? '-' : `${Math.round(value)} ms`;
-}
-
-function percent(share: number): string {
-  return `${Math.round(100 * share)} %`;
 }

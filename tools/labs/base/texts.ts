@@ -6,6 +6,10 @@ function percent(share: number): string {
   return `${Math.round(100 * share)} %`;
 }
 
+function describeLoad({ perSecond, seconds }: { perSecond?: number; seconds?: number }): string {
+  return perSecond === undefined ? '' : `, ${whole(perSecond)}/s for ${seconds} s`;
+}
+
 type Texts = LabTexts<(typeof baseLab)['params'], BaseEvent>;
 
 export const en: Texts = {
@@ -19,18 +23,19 @@ export const en: Texts = {
     pages: 'Pages per order',
   },
   steps: {
-    'open-accounts': () => 'Customers open accounts',
-    'warm-up': () => 'Find the capacity',
-    'measure-capacity': ({ perSecond }) =>
-      perSecond === undefined ? 'At capacity' : `At capacity, ${whole(perSecond)}/s`,
-    overload: ({ perSecond }) => (perSecond === undefined ? 'Overload' : `Overload, ${whole(perSecond)}/s`),
-    'overload-with-shedding': () => 'Overload with shedding',
-    rest: () => 'Finish the work',
-    'no-rest': () => 'Still busy',
+    'open-accounts': () => 'customers open accounts',
+    'warm-up': () => 'warming up, and searching for the capacity',
+    'measure-capacity': (load) => `load at capacity${describeLoad(load)}`,
+    overload: (load) => `overload without load shedding${describeLoad(load)}`,
+    'overload-with-shedding': (load) => `overload with load shedding${describeLoad(load)}`,
+    rest: () => 'waiting until the shop has finished its work',
+    'no-rest': ({ afterSeconds }) =>
+      `still busy${afterSeconds === undefined ? '' : ` after ${afterSeconds} s, which disturbs the next figures`}`,
   },
   verdicts: {
     goodput: ({ orders }) =>
-      `Under overload the shop keeps ${percent(orders.without)} of its order throughput without load shedding, and ${percent(orders.with)} with it.`,
+      `Under overload the shop kept ${percent(orders.without)} of its order throughput without load shedding, ` +
+      `and ${percent(orders.with)} with it.`,
   },
 };
 

@@ -4,6 +4,7 @@ import { cacheLab, type CacheResult } from './lab.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 const attacks: Readonly<Record<AttackName, string>> = {
   penetration: 'all readers request one product that does not exist',
@@ -26,16 +27,10 @@ export const cacheReport: LabReport = labReport(cacheLab, {
   help: `Attacks:\n${Object.entries(attacks)
     .map(([name, text]) => `  ${name.padEnd(13)}${text}`)
     .join('\n')}`,
-  steps: {
-    'measure-base': () => 'measuring the queries without an attack',
-    attack: ({ attack, protection }) => `${attack}, protection ${protection}: ${attacks[attack]}`,
-  },
+  steps: { ...en.steps, attack: (step) => `${en.steps.attack(step)}: ${attacks[step.attack]}` },
   result: renderActs,
   json: ({ attack }) => ({ what: attacks[attack] }),
-  verdicts: {
-    'database-load': ({ protection, perSecond, basePerSecond }) =>
-      `With protection ${protection} the database got ${tenth(perSecond)} queries per second, and ${tenth(basePerSecond)} without an attack.`,
-  },
+  verdicts: en.verdicts,
 });
 
 /** A column for each act. */

@@ -1,3 +1,4 @@
+import { tenth } from '#pictures/figures.js';
 import type { CacheEvent, cacheLab } from './lab.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
 
@@ -31,13 +32,13 @@ export const en: Texts = {
     protection: { on: 'on', off: 'off', both: 'off, then on' },
   },
   steps: {
-    'measure-base': () => 'Measure without an attack',
+    'measure-base': () => 'measuring the queries without an attack',
     attack: ({ protection }) =>
-      protection === undefined ? 'Attack' : `Attack with protections ${protection}`,
+      protection === undefined ? 'attacking' : `attacking with protection ${protection}`,
   },
   verdicts: {
     'database-load': ({ protection, perSecond, basePerSecond }) =>
-      `Protections ${protection}: ${rate(perSecond)} queries/s reach the database, ${rate(basePerSecond)} without an attack.`,
+      `With protection ${protection} the database got ${tenth(perSecond)} queries per second, and ${tenth(basePerSecond)} without an attack.`,
   },
 };
 

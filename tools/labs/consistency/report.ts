@@ -6,6 +6,7 @@ import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 export const consistencyReport: LabReport = labReport(consistencyLab, {
   summary: 'write and read at the same time, and check each read against its consistency level',
@@ -18,17 +19,9 @@ export const consistencyReport: LabReport = labReport(consistencyLab, {
     member: 'replica that lags; any without this option',
   },
   help: 'Exit code 1: a read violated the guarantee of its level.',
-  steps: {
-    'add-lag': ({ lagMs }) => `delaying a replica by ${whole(lagMs)} ms`,
-    'write-and-read': ({ level, seconds }) => `writing and reading under ${level}, up to ${seconds} s`,
-  },
+  steps: en.steps,
   result: renderReport,
-  verdicts: {
-    kept: ({ level }) => `No read violated the guarantee of ${level}.`,
-    broken: ({ level, violations }) => `${counted(violations, 'read')} violated the guarantee of ${level}.`,
-    'nothing-promised': ({ violations }) =>
-      `eventual guarantees no order: ${counted(violations, 'read')} would violate the guarantees of a session.`,
-  },
+  verdicts: en.verdicts,
 });
 
 const titles: Record<Anomaly, string> = {

@@ -39,16 +39,15 @@ export const en: Texts = {
     strategy: { primary: 'read the primary', window: 'wait for a window', token: 'session token' },
   },
   steps: {
-    'add-lag': ({ lagMs }) =>
-      lagMs === undefined ? 'Delay a replica' : `Delay a replica by ${whole(lagMs)} ms`,
-    'write-and-read': () => 'Write and read',
+    'add-lag': ({ lagMs }) => `delaying a replica${lagMs === undefined ? '' : ` by ${whole(lagMs)} ms`}`,
+    'write-and-read': ({ level, seconds }) =>
+      `writing and reading${level === undefined ? '' : ` under ${level}, up to ${seconds} s`}`,
   },
   verdicts: {
-    kept: ({ level }) => `No read broke the promise of “${levels[level]}”.`,
-    broken: ({ level, violations }) =>
-      `${counted(violations, 'read')} broke the promise of “${levels[level]}”.`,
+    kept: ({ level }) => `No read violated the guarantee of ${level}.`,
+    broken: ({ level, violations }) => `${counted(violations, 'read')} violated the guarantee of ${level}.`,
     'nothing-promised': ({ violations }) =>
-      `“eventual” promises no order: ${counted(violations, 'read')} went back in time, or missed an own write.`,
+      `eventual guarantees no order: ${counted(violations, 'read')} would violate the guarantees of a session.`,
   },
 };
 

@@ -2,8 +2,8 @@ import type { Acts, EndAct } from './simulation/heartbeat-experiment.js';
 import { heartbeatLab, type HeartbeatResult } from './lab.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
-import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 export const heartbeatReport: LabReport = labReport(heartbeatLab, {
   summary:
@@ -18,14 +18,9 @@ export const heartbeatReport: LabReport = labReport(heartbeatLab, {
   help:
     'The detectors of the control plane run in virtual time, so no shop is needed. A killed process breaks its stream and\n' +
     'refuses probes; a silent machine does neither.',
-  steps: {
-    'judge-trace': ({ detector }) => `judging ${detector}`,
-  },
+  steps: en.steps,
   result: renderActs,
-  verdicts: {
-    detector: ({ detector, pauses, falseEvictions, detectedMs }) =>
-      `${detector} evicted a live process ${whole(falseEvictions)} times in ${whole(pauses)} pauses, and detected half of the silent machines within ${whole(detectedMs)} ms.`,
-  },
+  verdicts: en.verdicts,
   exported: {},
 });
 

@@ -1,5 +1,4 @@
 import type { HeartbeatEvent, heartbeatLab } from './lab.js';
-import { counted } from '#pictures/counted.js';
 import { whole } from '#pictures/figures.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
 
@@ -21,10 +20,12 @@ export const en: Texts = {
     seed: 'Seed',
   },
   choices: { detector: { ...detectors, both: 'both' } },
-  steps: { 'judge-trace': ({ detector = 'periodic' }) => `Judge with ${detectors[detector]}` },
+  steps: {
+    'judge-trace': ({ detector = 'periodic' }) => `judging with ${detectors[detector]}`,
+  },
   verdicts: {
     detector: ({ detector, pauses, falseEvictions, detectedMs }) =>
-      `${detectors[detector]}: ${counted(falseEvictions, 'wrong eviction')} in ${counted(pauses, 'pause')}, and ${whole(detectedMs)} ms to detect a silent machine.`,
+      `${detectors[detector]} evicted a live process ${whole(falseEvictions)} times in ${whole(pauses)} pauses, and detected half of the silent machines within ${whole(detectedMs)} ms.`,
   },
 };
 

@@ -6,7 +6,7 @@ import { describeTracedOrder } from '../shared/traced-order/describe-traced-orde
 import { describeInvariants } from '#pictures/describe-verdict.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { indent } from '../shared/report/scenario-text.js';
-import { traceSteps } from '../shared/texts/trace-steps.js';
+import { en } from './texts.js';
 
 interface ScenarioTexts {
   readonly weakness: string;
@@ -73,8 +73,8 @@ export const commitReport: LabReport = labReport(commitLab, {
   params: { scenario: 'weakness to show' },
   list: () => ({ text: listScenarios(), json: scenariosAsJson() }),
   steps: {
-    order: ({ scenario, number }) => `act ${number}: ${scenarios[scenario].acts[number - 1]}`,
-    ...traceSteps,
+    ...en.steps,
+    order: (step) => `${en.steps.order(step)}: ${scenarios[step.scenario].acts[step.number - 1]}`,
   },
   heading: ({ scenario }) => `${scenario}\n${indent(scenarios[scenario].weakness)}`,
   act: renderAct,
@@ -83,13 +83,7 @@ export const commitReport: LabReport = labReport(commitLab, {
     weakness: scenarios[scenario].weakness,
     acts: acts.map((act) => ({ ...act, title: scenarios[scenario].acts[act.number - 1] })),
   }),
-  verdicts: {
-    isolation: ({ ok, unexpected }) =>
-      ok
-        ? 'only 2PC sold the last piece; the saga and TCC reported "out of stock" and left it unsold'
-        : `the orders under ${unexpected.join(' and ')} did not end as described; run the lab again without other load`,
-    invariants: describeInvariants,
-  },
+  verdicts: { ...en.verdicts, invariants: describeInvariants },
   // The scenario `isolation` has two orders, and the simulator runs only one.
   exported: { omittedChoices: ['isolation'] },
 });

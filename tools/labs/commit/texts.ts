@@ -1,5 +1,6 @@
 import type { CommitEvent, commitLab } from './lab.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
+import { traceSteps } from '../shared/texts/trace-steps.js';
 
 type Texts = LabTexts<(typeof commitLab)['params'], CommitEvent>;
 
@@ -18,19 +19,14 @@ export const en: Texts = {
     },
   },
   steps: {
-    order: ({ number }) => (number === undefined ? 'Place the order' : `Place order ${number}`),
-    'no-outcome': ({ seconds }) =>
-      seconds === undefined ? 'No outcome yet' : `No outcome after ${seconds} s`,
-    'wait-for-end': () => 'The transaction ends',
-    'wait-for-processes': () => 'Crashed processes restart',
-    'wait-for-branches': () => 'All branches are decided',
-    'wait-for-resume': () => 'Paused processes resume',
+    order: ({ number }) => `placing ${number === undefined ? 'the order' : `order ${number}`}`,
+    ...traceSteps,
   },
   verdicts: {
-    isolation: ({ ok }) =>
+    isolation: ({ ok, unexpected }) =>
       ok
-        ? 'Only 2PC sold the last piece.'
-        : 'The orders did not end as described. Run the lab again without other load.',
+        ? 'Only 2PC sold the last piece. The saga and TCC reported "out of stock", and left it unsold.'
+        : `The orders under ${unexpected.join(' and ')} did not end as described. Run the lab again without other load.`,
   },
 };
 

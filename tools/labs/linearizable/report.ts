@@ -3,6 +3,7 @@ import { maxHistoryMib, type HistoryNote } from './read-history.js';
 import { counted } from '#pictures/counted.js';
 import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 const noteTexts: Readonly<Record<HistoryNote, string>> = {
   'sorted-by-time':
@@ -22,19 +23,16 @@ register of its own. The value is null before the first write. The events are in
 field "time". The file may have up to ${maxHistoryMib} MiB.
 
 Exit code: 0 linearizable, 1 not linearizable, 2 unknown`,
-  steps: {
-    'read-history': ({ history }) => `reading ${history}`,
-    search: ({ operations }) => `searching an order of ${counted(operations, 'operation')}`,
-  },
+  steps: en.steps,
   result: ({ keys, operations, steps, notes }) =>
     notes.map((note) => `${noteTexts[note]}\n`).join('') +
     (operations === 0
       ? ''
       : `${counted(operations, 'operation')}${keys === 1 ? '' : ` on ${whole(keys)} keys`}, ${counted(steps, 'step')} of the search`),
   verdicts: {
-    linearizable: () => 'linearizable: the operations have an order that explains every result.',
-    'not-linearizable': describeContradiction,
-    unknown: ({ reason }) => `unknown: ${reason}`,
+    ...en.verdicts,
+    'not-linearizable': (verdict) =>
+      `${en.verdicts['not-linearizable'](verdict)}\n${describeContradiction(verdict)}`,
   },
 });
 
@@ -46,7 +44,6 @@ function describeContradiction({
 }: Contradiction): string {
   const values = possible.map(String).join(' or ');
   return [
-    'not linearizable: no order of the operations explains every result.',
     `  Lines ${from} to ${to}: process ${process} ${describeOperation(operation)}.`,
     `  All results before this one need the value ${values} at that time.`,
   ].join('\n');

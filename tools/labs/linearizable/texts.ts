@@ -11,12 +11,12 @@ export const en: Texts = {
   explanation: 'A checker searches for an order of all recorded reads and writes that explains each result.',
   params: { history: 'File of the history' },
   steps: {
-    'read-history': () => 'Read the history',
+    'read-history': ({ history = 'the history' }) => `reading ${history}`,
     search: ({ operations }) =>
-      `Search an order of ${operations === undefined ? 'the operations' : counted(operations, 'operation')}`,
+      `searching an order of ${operations === undefined ? 'the operations' : counted(operations, 'operation')}`,
   },
   verdicts: {
-    linearizable: () => 'Linearizable: one order explains every result.',
+    linearizable: () => 'Linearizable: the operations have an order that explains every result.',
     'not-linearizable': ({ key, lines }) =>
       `Not linearizable: no order explains the operation on ${key} in line ${whole(lines[1])}.`,
     unknown: ({ reason }) => `Unknown: ${reason}`,

@@ -7,6 +7,7 @@ import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { indent, listSituations } from '../shared/report/scenario-text.js';
+import { en } from './texts.js';
 
 const legend =
   '● state on disk   ★ chosen   ☠ crash   ○ restart   ✗ message that never arrived   ┄ arrives later';
@@ -25,10 +26,7 @@ export const paxosReport: LabReport = labReport(paxosLab, {
   },
   help: 'The order of the course is that of --list. Each scenario names the next one.',
   list: () => listSituations(paxosScenarios, texts.en),
-  steps: {
-    course: ({ act }) => paxosActTitle(act, 'en') ?? act,
-    process: ({ member, pid }) => `${member} is process ${pid}`,
-  },
+  steps: { ...en.steps, course: ({ act }) => paxosActTitle(act, 'en') ?? act },
   heading: ({ scenario }) => `${scenario}\n${indent(texts.en[scenario].situation)}`,
   act: renderRun,
   result: ({ acts }) => renderOutcomes(acts),
@@ -84,14 +82,15 @@ function describeChosen({ chosen }: Pick<PaxosRun, 'chosen'>): string {
   return chosen.map(({ values }) => values.join(' and ')).join(', ') || 'nothing';
 }
 
-function renderLesson({ scenario, ok, acts }: Extract<PaxosEvent, { readonly code: 'lesson' }>): string {
+function renderLesson(verdict: Extract<PaxosEvent, { readonly code: 'lesson' }>): string {
+  const { scenario, ok, acts } = verdict;
   const next = paxosScenarios[paxosScenarios.indexOf(scenario) + 1];
   const hint = next === undefined ? '' : `\n  Next: npx tristate lab paxos --scenario ${next}`;
   if (ok) return `${indent(texts.en[scenario].lesson).trimStart()}${hint}`;
   const differing = acts.filter(
     (act) => Math.max(0, ...act.chosen.map(({ values }) => values.length)) !== act.expected,
   );
-  return `The run differs from the derivation. ${differing.map(describeDifference).join(' ')}`;
+  return `${en.verdicts.lesson(verdict)} ${differing.map(describeDifference).join(' ')}`;
 }
 
 function describeDifference(act: ActSummary): string {

@@ -1,5 +1,12 @@
 import type { LabTexts } from '../shared/texts/lab-texts.js';
-import { chineseLesson, chineseParams, inEnglish, lesson, params } from '../shared/texts/consensus-texts.js';
+import {
+  chineseLesson,
+  chineseParams,
+  describeProcess,
+  inEnglish,
+  lesson,
+  params,
+} from '../shared/texts/consensus-texts.js';
 import type { PaxosEvent, paxosLab } from './lab.js';
 
 const paxosScenarios = {
@@ -31,7 +38,10 @@ export const en: Texts = {
     ...{ acceptors: 'Acceptors', learners: 'Learners', scheme: 'Scheme', leader: 'Distinguished proposer' },
   },
   choices: { scenario: inEnglish(paxosScenarios) },
-  steps: { course: () => 'Run the group', process: () => 'Start its processes' },
+  steps: {
+    course: () => 'running the group',
+    process: describeProcess,
+  },
   verdicts: { lesson },
 };
 

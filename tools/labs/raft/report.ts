@@ -7,6 +7,7 @@ import { alignColumns } from '#pictures/text-table.js';
 import { whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { indent, listSituations } from '../shared/report/scenario-text.js';
+import { en } from './texts.js';
 
 const legend =
   '★ elected, or committed   ● vote   ☠ crash   ○ restart   ✗ message that never arrived   Heartbeats are left out.';
@@ -22,20 +23,18 @@ export const raftReport: LabReport = labReport(raftLab, {
     pace: 'with --real: real time for each simulated millisecond',
   },
   list: () => listSituations(raftScenarios, texts.en),
-  steps: {
-    course: ({ scenario }) => scenario,
-    process: ({ member, pid }) => `${member} is process ${pid}`,
-  },
+  steps: en.steps,
   heading: ({ scenario }) => `${scenario}\n${indent(texts.en[scenario].situation)}`,
   act: ({ members, events }, colour) =>
     `\n${drawDiagram(events, { lanes: members, legend, colour })}`.trimEnd(),
   result: renderResult,
   verdicts: {
-    lesson: ({ scenario, ok, conflicts }) => {
+    lesson: (verdict) => {
+      const { scenario, ok, conflicts } = verdict;
       if (ok) return indent(texts.en[scenario].lesson).trimStart();
       return conflicts > 0
         ? `The servers have committed different entries in ${counted(conflicts, 'place')} of the log.`
-        : 'The run differs from the description of the scenario.';
+        : en.verdicts.lesson(verdict);
     },
   },
   exported: { omittedParams: ['real', 'pace'] },

@@ -1,5 +1,12 @@
 import type { LabTexts } from '../shared/texts/lab-texts.js';
-import { chineseLesson, chineseParams, inEnglish, lesson, params } from '../shared/texts/consensus-texts.js';
+import {
+  chineseLesson,
+  chineseParams,
+  describeProcess,
+  inEnglish,
+  lesson,
+  params,
+} from '../shared/texts/consensus-texts.js';
 import type { RaftEvent, raftLab } from './lab.js';
 
 const raftScenarios = {
@@ -24,7 +31,10 @@ export const en: Texts = {
   explanation: 'Servers elect a leader, which replicates its log to the others.',
   params: { ...params, compacted: 'Compact the log', dieAt: 'Crash at step' },
   choices: { scenario: inEnglish(raftScenarios) },
-  steps: { course: () => 'Run the servers', process: () => 'Start their processes' },
+  steps: {
+    course: () => 'running the servers',
+    process: describeProcess,
+  },
   verdicts: { lesson },
 };
 

@@ -11,6 +11,14 @@ export const chineseParams: Record<keyof typeof params, string> = {
   ...{ scenario: '场景', seed: '随机种子', real: '作为进程运行', pace: '每模拟 1 ms 的实际时间' },
 };
 
+export const describeProcess = ({
+  member,
+  pid,
+}: {
+  readonly member?: string;
+  readonly pid?: number;
+}): string => (member === undefined ? 'starting the processes' : `starting ${member} as process ${pid}`);
+
 export const lesson = ({ ok }: { readonly ok: boolean }): string =>
   ok ? 'The run shows the lesson of the scenario.' : 'The run differs from the scenario.';
 export const chineseLesson = ({ ok }: { readonly ok: boolean }): string =>

@@ -25,12 +25,11 @@ export const loadTexts = {
     scenario: 'requests of the visitors, with weights',
     strategy: 'strategy of nginx during the load; unchanged without this option',
   } satisfies Record<keyof LoadParams, string>,
-  steps: {
-    'set-strategy': 'changing the strategy of nginx',
-    'open-accounts': 'customers open accounts',
-    'warm-up': 'warm-up',
-    measure: 'measuring',
-  } satisfies Record<StepCode, string>,
+  /** Only the codes and their order count: the console has the sentences, and the terminal shows a status line. */
+  steps: { 'set-strategy': true, 'open-accounts': true, 'warm-up': true, measure: true } satisfies Record<
+    StepCode,
+    true
+  >,
   page: true,
 };
 

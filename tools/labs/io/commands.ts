@@ -3,7 +3,8 @@ import { Failure } from '#client/failure.js';
 import { EchoServer } from './echo-server.js';
 import { modelNames, type ModelName } from './io-models.js';
 import type { CommandParts } from '../shared/report/command-parts.js';
-import { describeRefusal } from '../shared/echo/describe-echoes.js';
+import { refusals } from '../shared/texts/echo-texts.js';
+import { sentenceFor } from '../shared/texts/lab-texts.js';
 
 interface ServeOptions {
   readonly model: ModelName;
@@ -31,7 +32,7 @@ async function serve({ model, port }: ServeOptions): Promise<void> {
   const start = await server.start();
   if (start.kind === 'refused') {
     server.kill();
-    throw new Failure(`Cannot serve with the model ${model}: ${describeRefusal(start.refusal)}`);
+    throw new Failure(`Cannot serve with the model ${model}: ${sentenceFor(refusals, start.refusal)}`);
   }
   process.stdout.write(`ready ${server.pid} ${start.port}\n`);
   throw await server.ended;

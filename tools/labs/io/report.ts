@@ -1,12 +1,14 @@
-import { describeEchoes, describeRefusal } from '../shared/echo/describe-echoes.js';
+import { refusals } from '../shared/texts/echo-texts.js';
+import { sentenceFor } from '../shared/texts/lab-texts.js';
 import { ioLab, type IoResult } from './lab.js';
-import { modelNames, otherFiles, type Limit, type ModelName } from './io-models.js';
+import { modelNames, otherFiles, type ModelName } from './io-models.js';
 import type { LimitedModel, Measurement } from './measure-model.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { addEchoServer } from './commands.js';
+import { en, limits, percent } from './texts.js';
 
 const models: Readonly<Record<ModelName, string>> = {
   blocking: 'a thread for each connection, which sleeps in `read`',
@@ -27,25 +29,11 @@ export const ioReport: LabReport = labReport(ioLab, {
     seconds: 'duration of each measurement',
   },
   help: `Models:\n${modelNames.map((name) => `  ${name.padEnd(13)}${models[name]}`).join('\n')}`,
-  steps: {
-    'start-server': ({ model }) => `starting the server: ${model}`,
-    measure: ({ model, connections }) => `measuring ${model} with ${counted(connections, 'connection')}`,
-  },
+  steps: en.steps,
   result: renderResult,
-  verdicts: {
-    echoes: describeEchoes,
-    crash: ({ refusal }) => describeRefusal(refusal),
-    cpu: ({ connections, min, max }) =>
-      `With ${counted(connections, 'connection')}, an echo takes ${tenth(min.value)} µs of CPU with ${min.model}, and ${tenth(max.value)} µs with ${max.model}.`,
-    idle: ({ connections, min, max }) =>
-      `With ${counted(connections, 'connection')} and no message, ${max.model} uses ${percent(max.value)} of a core, and ${min.model} ${percent(min.value)}.`,
-  },
+  verdicts: en.verdicts,
   addCommands: addEchoServer,
 });
-
-function percent(share: number): string {
-  return `${whole(100 * share)} %`;
-}
 
 const figures: ReadonlyArray<readonly [title: string, cell: (one: Measurement) => string]> = [
   ['CPU for an echo, µs', ({ cpuUs }) => tenth(cpuUs)],
@@ -74,22 +62,12 @@ function renderResult({ measurements, limited, refused, cores, loadAverage }: Io
     ...alignColumns([['connections', ...counts.map(whole)], ...blocks.flat()], 'right'),
     '',
     ...limited.map(describeLimited),
-    ...refused.map(({ model, refusal }) => `- ${model}: ${describeRefusal(refusal)}`),
+    ...refused.map(({ model, refusal }) => `- ${model}: ${sentenceFor(refusals, refusal)}`),
     `${counted(cores, 'core')}, load average ${tenth(loadAverage)}. Other load disturbs the figures.`,
   ].join('\n');
 }
 
 function describeLimited({ model, connections, limit }: LimitedModel): string {
-  return `- ${model} with ${counted(connections, 'connection')}: ${describeLimit(limit, connections)}`;
-}
-
-function describeLimit(limit: Limit, connections: number): string {
-  switch (limit.code) {
-    case 'max-threads':
-      return `not measured. A worker thread takes about ${limit.threadMb} MB, so the limit is ${limit.maxThreads}.`;
-    case 'max-pool-threads':
-      return `not measured. libuv's pool has at most ${whole(limit.maxThreads)} threads, and any further connection would wait forever.`;
-    case 'max-open-files':
-      return `not measured. A process may open ${whole(limit.maxOpenFiles)} files here; first run \`ulimit -n ${connections + otherFiles}\`.`;
-  }
+  const hint = limit.code === 'max-open-files' ? ` First run \`ulimit -n ${connections + otherFiles}\`.` : '';
+  return `- ${model} with ${counted(connections, 'connection')}: not measured. ${sentenceFor(limits, limit)}${hint}`;
 }

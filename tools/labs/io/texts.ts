@@ -1,9 +1,9 @@
 import type { IoEvent, ioLab } from './lab.js';
 import type { Limit, ModelName } from './io-models.js';
 import { counted } from '#pictures/counted.js';
-import { whole } from '#pictures/figures.js';
-import type { LabTexts, Sentences } from '../shared/texts/lab-texts.js';
-import { describeEchoes, describeEchoesInChinese } from '../shared/texts/echo-texts.js';
+import { tenth, whole } from '#pictures/figures.js';
+import { sentenceFor, type LabTexts, type Sentences } from '../shared/texts/lab-texts.js';
+import { describeEchoes, describeEchoesInChinese, refusals } from '../shared/texts/echo-texts.js';
 
 const models: Readonly<Record<ModelName, string>> = {
   blocking: 'blocking threads',
@@ -25,7 +25,7 @@ const chineseModels: typeof models = {
 /** The reasons why a model is not measured with a number of connections. */
 export const limits: Sentences<Limit> = {
   'max-threads': ({ threadMb, maxThreads }) =>
-    `A thread takes ${threadMb} MB, so the limit is ${maxThreads}.`,
+    `A worker thread takes about ${threadMb} MB, so the limit is ${maxThreads}.`,
   'max-pool-threads': ({ maxThreads }) =>
     `The pool has at most ${whole(maxThreads)} threads. Any further connection would wait forever.`,
   'max-open-files': ({ maxOpenFiles }) => `A process may open ${whole(maxOpenFiles)} files here.`,
@@ -36,7 +36,7 @@ export const chineseLimits: Sentences<Limit> = {
   'max-open-files': ({ maxOpenFiles }) => `本机的进程最多打开 ${whole(maxOpenFiles)} 个文件。`,
 };
 
-const percent = (share: number): string => `${whole(100 * share)} %`;
+export const percent = (share: number): string => `${whole(100 * share)} %`;
 
 type Texts = LabTexts<(typeof ioLab)['params'], IoEvent>;
 
@@ -48,15 +48,15 @@ export const en: Texts = {
   params: { connections: 'Connections', models: 'Models', seconds: 'Each measurement' },
   choices: { models },
   steps: {
-    'start-server': ({ model }) => (model === undefined ? 'Start a server' : `Start ${models[model]}`),
+    'start-server': ({ model }) => `starting the server${model === undefined ? '' : `: ${models[model]}`}`,
     measure: ({ model, connections = 0 }) =>
-      model === undefined ? 'Measure' : `${models[model]}, ${counted(connections, 'connection')}`,
+      `measuring${model === undefined ? '' : ` ${models[model]} with ${counted(connections, 'connection')}`}`,
   },
   verdicts: {
     echoes: describeEchoes,
-    crash: ({ model }) => `The server of ${models[model]} crashed.`,
+    crash: ({ model, refusal }) => `${models[model]}: ${sentenceFor(refusals, refusal)}`,
     cpu: ({ connections, min, max }) =>
-      `CPU for an echo at ${counted(connections, 'connection')}: ${min.value.toFixed(1)} µs with ${models[min.model]}, ${max.value.toFixed(1)} µs with ${models[max.model]}.`,
+      `With ${counted(connections, 'connection')}, an echo takes ${tenth(min.value)} µs of CPU with ${models[min.model]}, and ${tenth(max.value)} µs with ${models[max.model]}.`,
     idle: ({ connections, min, max }) =>
       `${counted(connections, 'silent connection takes', 'silent connections take')} ${percent(max.value)} of a core with ${models[max.model]}, and ${percent(min.value)} with ${models[min.model]}.`,
   },

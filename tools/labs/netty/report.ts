@@ -3,8 +3,10 @@ import { type MeasuredThreads, nettyLab, type NettyResult } from './lab.js';
 import { counted } from '#pictures/counted.js';
 import { alignColumns } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
-import { describeEchoes, describeRefusal } from '../shared/echo/describe-echoes.js';
+import { refusals } from '../shared/texts/echo-texts.js';
+import { sentenceFor } from '../shared/texts/lab-texts.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
+import { en } from './texts.js';
 
 const models: Readonly<Record<LoopModel, string>> = {
   one: 'one event loop, which also does the work',
@@ -24,17 +26,10 @@ export const nettyReport: LabReport = labReport(nettyLab, {
   help: `Models:\n${Object.entries(models)
     .map(([name, text]) => `  ${name.padEnd(8)}${text}`)
     .join('\n')}`,
-  steps: {
-    measure: ({ model }) => `measuring ${model}: ${models[model]}`,
-    block: ({ model }) => `blocking a thread of ${model}`,
-  },
+  steps: en.steps,
+  stepPrefix: ({ model }) => model,
   result: renderResult,
-  verdicts: {
-    echoes: describeEchoes,
-    blocked: ({ model, blockMs, sameLoopMs, otherLoopsMs }) =>
-      `${model}: while a message took ${blockMs} ms, the slowest 1 % of the others on its event loop waited ${whole(sameLoopMs)} ms` +
-      (otherLoopsMs === undefined ? '.' : `, and ${whole(otherLoopsMs)} ms on the other loop.`),
-  },
+  verdicts: en.verdicts,
 });
 
 /** A column for each model. */
@@ -56,7 +51,7 @@ function renderResult({ measured, refused, workUs, cores }: NettyResult): string
       ],
       'right',
     ),
-    ...refused.map(({ model, refusal }) => `- ${model}: ${describeRefusal(refusal)}`),
+    ...refused.map(({ model, refusal }) => `- ${model}: ${sentenceFor(refusals, refusal)}`),
     `${counted(cores, 'core')}: more threads than cores bring no more messages.`,
   ].join('\n');
 }

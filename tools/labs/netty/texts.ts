@@ -31,14 +31,14 @@ export const en: Texts = {
   },
   choices: { models },
   steps: {
-    measure: ({ model }) => (model === undefined ? 'Measure' : `Measure: ${models[model]}`),
-    block: () => 'Send one long message',
+    measure: ({ model }) => `measuring${model === undefined ? '' : ` ${models[model].toLowerCase()}`}`,
+    block: () => 'blocking a thread with one long message',
   },
   verdicts: {
     echoes: describeEchoes,
     blocked: ({ model, blockMs, sameLoopMs, otherLoopsMs }) =>
-      `${models[model]}: a message of ${whole(blockMs)} ms delays its own loop by ${whole(sameLoopMs)} ms` +
-      (otherLoopsMs === undefined ? '.' : `, and the other loop by ${whole(otherLoopsMs)} ms.`),
+      `${models[model]}: while a message took ${blockMs} ms, the slowest 1 % of the others on its event loop waited ${whole(sameLoopMs)} ms` +
+      (otherLoopsMs === undefined ? '.' : `, and ${whole(otherLoopsMs)} ms on the other loop.`),
   },
 };
 

@@ -3,6 +3,9 @@ import { counted } from '#pictures/counted.js';
 import { duration } from '#pictures/figures.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
 
+const clientsOf = (count: number | undefined): string =>
+  count === undefined ? 'clients' : counted(count, 'client');
+
 type Texts = LabTexts<(typeof rmiLab)['params'], RmiEvent>;
 
 export const en: Texts = {
@@ -12,11 +15,10 @@ export const en: Texts = {
     "Clients of Java's RMI lease their references. Half of them end normally, the others are killed.",
   params: { clients: 'Clients', lease: 'Lease' },
   steps: {
-    connect: ({ clients }) =>
-      clients === undefined ? 'Connect clients' : `Connect ${counted(clients, 'client')}`,
-    renew: () => 'Clients renew their leases',
-    release: ({ clients }) => (clients === undefined ? 'End normally' : `${clients} end normally`),
-    kill: ({ clients }) => (clients === undefined ? 'Kill the others' : `Kill ${clients}`),
+    connect: ({ clients }) => `connecting ${clientsOf(clients)}`,
+    renew: () => 'holding the references longer than a lease',
+    release: ({ clients }) => `ending ${clientsOf(clients)} regularly`,
+    kill: ({ clients }) => `killing ${clientsOf(clients)}`,
   },
   verdicts: {
     renewed: ({ clients, renewed }) => `${renewed} of ${clients} clients renewed their leases.`,

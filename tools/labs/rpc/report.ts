@@ -14,6 +14,7 @@ import { renderTable } from '#pictures/text-table.js';
 import { tenth, whole } from '#pictures/figures.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { addRpcCall } from './commands.js';
+import { en } from './texts.js';
 
 const layers: Readonly<Record<ReplyLayer | OverloadLayer, string>> = {
   text: 'bare text',
@@ -51,11 +52,7 @@ export const rpcReport: LabReport = labReport(rpcLab, {
   help:
     'No shop is needed: all clients and servers are processes of the lab, on loopback. A call\n' +
     'that is "not begun" has no effect, and can be retried. After an unknown outcome, retry idempotent calls only.',
-  steps: {
-    'share-connection': ({ layer }) => `sharing a connection: ${layers[layer]}`,
-    overload: ({ layer }) => `overloading the server: ${layers[layer]}`,
-    'time-steps': ({ transport }) => `timing the steps of ${transports[transport]}`,
-  },
+  steps: en.steps,
   result: ({ replies, outcomes, steps: times }) =>
     [
       ...(replies.length === 0 ? [] : [renderReplies(replies)]),
@@ -63,18 +60,7 @@ export const rpcReport: LabReport = labReport(rpcLab, {
       ...(times.length === 0 ? [] : [renderSteps(times)]),
       '',
     ].join('\n\n'),
-  verdicts: {
-    replies: ({ first, last }) =>
-      `${whole(first.correct)} of ${whole(first.calls)} calls got their own reply with bare text, and ${whole(last.correct)} with frames and ids.`,
-    doubt: ({ before, after }) =>
-      `Unknown outcomes under overload: ${whole(before)} with a deadline alone, ${whole(after)} with "not begun".`,
-    effects: ({ ok, falseFailures, falseSuccesses }) =>
-      ok
-        ? 'No call that was reported as not begun has an effect, and no success lacks one.'
-        : `${counted(falseFailures, 'call that was reported as not begun has', 'calls that were reported as not begun have')} an effect, and ${counted(falseSuccesses, 'success lacks', 'successes lack')} one.`,
-    steps: ({ totalsUs }) =>
-      `A call takes ${whole(totalsUs.rpc)} µs over the RPC, ${whole(totalsUs.http)} µs over HTTP and ${whole(totalsUs.grpc)} µs over gRPC.`,
-  },
+  verdicts: en.verdicts,
   addCommands: addRpcCall,
 });
 

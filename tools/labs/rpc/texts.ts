@@ -47,23 +47,23 @@ export const en: Texts = {
   },
   steps: {
     'share-connection': ({ layer }) =>
-      layer === undefined ? 'Callers share a connection' : `Share a connection: ${englishLayers[layer]}`,
+      `sharing a connection${layer === undefined ? '' : `: ${englishLayers[layer]}`}`,
     overload: ({ layer }) =>
-      layer === undefined ? 'Overload the server' : `Overload the server: ${englishLayers[layer]}`,
+      `overloading the server${layer === undefined ? '' : `: ${englishLayers[layer]}`}`,
     'time-steps': ({ transport }) =>
-      transport === undefined ? 'Time the steps of a call' : `Time the steps: ${transportNames[transport]}`,
+      `timing the steps of ${transport === undefined ? 'a call' : transportNames[transport]}`,
   },
   verdicts: {
     replies: ({ first, last }) =>
-      `Own replies: ${whole(first.correct)} of ${whole(first.calls)} with bare text, ${whole(last.correct)} with frames and ids.`,
+      `${whole(first.correct)} of ${whole(first.calls)} calls got their own reply with bare text, and ${whole(last.correct)} with frames and ids.`,
     doubt: ({ before, after }) =>
-      `Unknown outcomes under overload: ${whole(before)} with a deadline alone, ${whole(after)} with “not begun”.`,
+      `Unknown outcomes under overload: ${whole(before)} with a deadline alone, ${whole(after)} with "not begun".`,
     effects: ({ ok, falseFailures, falseSuccesses }) =>
       ok
         ? 'No call that was reported as not begun has an effect, and no success lacks one.'
-        : `${counted(falseFailures, 'call reported as not begun has', 'calls reported as not begun have')} an effect, and ${counted(falseSuccesses, 'success lacks', 'successes lack')} one.`,
-    steps: ({ totalsUs: { rpc, http, grpc } }) =>
-      `A call takes ${whole(rpc)} µs over the RPC, ${whole(http)} µs over HTTP and ${whole(grpc)} µs over gRPC.`,
+        : `${counted(falseFailures, 'call that was reported as not begun has', 'calls that were reported as not begun have')} an effect, and ${counted(falseSuccesses, 'success lacks', 'successes lack')} one.`,
+    steps: ({ totalsUs }) =>
+      `A call takes ${whole(totalsUs.rpc)} µs over the RPC, ${whole(totalsUs.http)} µs over HTTP and ${whole(totalsUs.grpc)} µs over gRPC.`,
   },
 };
 

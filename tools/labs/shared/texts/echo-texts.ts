@@ -1,14 +1,13 @@
 import type { EchoCount } from '../echo/echo-client.js';
 import type { Refusal } from '../echo/server-messages.js';
 import type { Sentences } from './lab-texts.js';
-import { counted } from '#pictures/counted.js';
 import { whole } from '#pictures/figures.js';
 
 type Echoes = Omit<EchoCount, 'ms'>;
 
 export function describeEchoes({ echoes, wrong, missing }: Echoes): string {
   if (wrong + missing === 0) return `All ${whole(echoes)} replies had the bytes that were sent.`;
-  return `${counted(wrong, 'reply', 'replies')} had other bytes, and ${counted(missing, 'message')} had no reply.`;
+  return `Of ${whole(echoes + wrong + missing)} messages, ${whole(wrong)} got a reply with other bytes, and ${whole(missing)} got none.`;
 }
 
 export function describeEchoesInChinese({ echoes, wrong, missing }: Echoes): string {
@@ -19,10 +18,12 @@ export function describeEchoesInChinese({ echoes, wrong, missing }: Echoes): str
 /** The reasons why a model has no figures at all. */
 export const refusals: Sentences<Refusal> = {
   platform: ({ platform }) => `Not available on ${platform}: it calls Linux directly.`,
-  'no-native-calls': () => 'Not available: the package koffi is absent, or has no binary for this machine.',
-  'other-system': ({ call, counterpart }) => `Not called here: ${counterpart} takes the place of ${call}.`,
+  'no-native-calls': () =>
+    'Not available: the package koffi is not installed, or has no binary for this machine.',
+  'other-system': ({ call, counterpart }) =>
+    `Not called here: on this system, ${counterpart} takes the place of ${call}.`,
   'system-call': ({ call, errno }) => `Refused by the system: ${call} returned ${errno}.`,
-  crash: () => 'The server crashed.',
+  crash: ({ reason }) => `The server crashed. ${reason}`,
 };
 
 export const chineseRefusals: Sentences<Refusal> = {

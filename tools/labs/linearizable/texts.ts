@@ -18,7 +18,7 @@ export const en: Texts = {
   verdicts: {
     linearizable: () => 'Linearizable: the operations have an order that explains every result.',
     'not-linearizable': ({ key, lines }) =>
-      `Not linearizable: no order explains the operation on ${key} in line ${whole(lines[1])}.`,
+      `Not linearizable: no order explains the operation${key === '' ? '' : ` on ${key}`} in line ${whole(lines[1])}.`,
     unknown: ({ reason }) => `Unknown: ${reason}`,
   },
 };

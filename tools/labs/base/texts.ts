@@ -24,7 +24,7 @@ export const en: Texts = {
   },
   steps: {
     'open-accounts': () => 'customers open accounts',
-    'warm-up': () => 'warming up, and searching for the capacity',
+    'warm-up': () => 'searching for the capacity',
     'measure-capacity': (load) => `load at capacity${describeLoad(load)}`,
     overload: (load) => `overload without load shedding${describeLoad(load)}`,
     'overload-with-shedding': (load) => `overload with load shedding${describeLoad(load)}`,

@@ -18,7 +18,7 @@ export const en: Texts = {
     'kill-primary': ({ server = 'the primary' }) => `killing ${server}`,
     'wait-for-primary': () => 'waiting for a new primary',
     'wait-for-replicas': () => 'waiting until all replicas follow',
-    'check-orders': () => 'looking for each accepted order',
+    'check-orders': () => 'looking for each order',
   },
   verdicts: {
     consistent: ({ refused, seconds }) =>

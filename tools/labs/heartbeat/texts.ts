@@ -21,7 +21,7 @@ export const en: Texts = {
   },
   choices: { detector: { ...detectors, both: 'both' } },
   steps: {
-    'judge-trace': ({ detector = 'periodic' }) => `judging with ${detectors[detector]}`,
+    'judge-trace': ({ detector = 'periodic' }) => `judging with the ${detectors[detector]} detector`,
   },
   verdicts: {
     detector: ({ detector, pauses, falseEvictions, detectedMs }) =>

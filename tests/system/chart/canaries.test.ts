@@ -5,7 +5,7 @@ import { workloadsOf } from './pods.js';
 import { helm, objectsOf, render, template } from './render.js';
 import { chartFolder, root } from './tools.js';
 
-const wrong = '../../../examples/releases/wrong.yaml';
+const wrong = '../../examples/releases/wrong.yaml';
 const keyOf = ({ kind, metadata }) => `${kind} ${metadata.name}`;
 /** Renders the chart, and returns its objects without the Secrets, which get new random keys in each rendering. */
 const objects = (file: string | undefined, ...sets: string[]) =>
@@ -42,7 +42,7 @@ describe('a canary in the chart', () => {
   );
 
   it('runs the new image by the documented options, whatever an earlier canary has left', () => {
-    const page = readFileSync(`${root}/docs/how-it-works/releases.md`, 'utf8');
+    const page = readFileSync(`${root}/docs/guide/judge-a-release.md`, 'utf8');
     const start = /as a canary \| `--set (\S+)`/.exec(page)[1].replace('IMAGE', 'shop:next');
     const leftOver = ['-f', `${chartFolder}/${wrong}`, '--set', 'services.account.canary.replicas=0'];
     const { output } = helm('template', 'tristate', chartFolder, ...leftOver, '--set', start);

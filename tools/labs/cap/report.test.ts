@@ -46,8 +46,8 @@ test('both modes stand side by side', () => {
 
 test('a loss violates the guarantee of CP, and none of AP', () => {
   expect(judge(cp, ap)).toEqual([
-    '✓ CP stays consistent: 480 orders were rejected in 5 s without a replica, and no accepted order was lost.',
-    '✓ AP stays available: 512 orders were accepted in 5 s without a replica, and 509 of them were lost, although each had been answered with 201.',
+    '✓ CP stays consistent: 480 orders were rejected, and no confirmed order was lost. The primary had no replica for 5 s.',
+    '✓ AP stays available: 512 orders were confirmed, and 509 of them were lost. The primary had no replica for 5 s.',
   ]);
   expect(judge({ ...cp, lostBefore: 1 })).toEqual(['✗ CP is not consistent: 1 acknowledged order was lost.']);
 });

@@ -20,10 +20,18 @@ export const capReport: LabReport = labReport(capLab, {
   stepPrefix: ({ synchronous }) => synchronous,
   result: ({ acts }) => renderActs(acts),
   json: ({ acts }) => ({ acts: acts.map((act) => ({ ...act, verdict: describeVerdict(act) })) }),
-  verdicts: en.verdicts,
+  verdicts: {
+    ...en.verdicts,
+    consistent: (verdict) => `${en.verdicts.consistent(verdict)} ${describeCut(verdict.seconds)}`,
+    available: (verdict) => `${en.verdicts.available(verdict)} ${describeCut(verdict.seconds)}`,
+  },
   // The exported page replays a recording.
   exported: { omittedParams: ['seconds', 'clients'] },
 });
+
+function describeCut(seconds: number): string {
+  return `The primary had no replica for ${seconds} s.`;
+}
 
 function describeVerdict(act: CapAct): string {
   const verdict = judgeAct(act);

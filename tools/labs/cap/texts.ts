@@ -21,15 +21,15 @@ export const en: Texts = {
     'check-orders': () => 'looking for each order',
   },
   verdicts: {
-    consistent: ({ refused, seconds }) =>
-      `CP stays consistent: ${counted(refused, 'order was', 'orders were')} rejected in ${seconds} s without a replica, and no accepted order was lost.`,
+    consistent: ({ refused }) =>
+      `CP stays consistent: ${counted(refused, 'order was', 'orders were')} rejected, and no confirmed order was lost.`,
     inconsistent: ({ lost }) =>
       `CP is not consistent: ${counted(lost, 'acknowledged order was', 'acknowledged orders were')} lost.`,
-    available: ({ accepted, lost, seconds }) =>
-      `AP stays available: ${counted(accepted, 'order was', 'orders were')} accepted in ${seconds} s without a replica, and ` +
+    available: ({ accepted, lost }) =>
+      `AP stays available: ${counted(accepted, 'order was', 'orders were')} confirmed, and ` +
       (lost === 0
         ? 'none of them was lost in this run.'
-        : `${counted(lost, 'of them was lost, although it', 'of them were lost, although each')} had been answered with 201.`),
+        : `${counted(lost, 'of them was', 'of them were')} lost.`),
   },
 };
 

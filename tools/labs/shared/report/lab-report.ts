@@ -1,13 +1,8 @@
 import type { Command } from 'commander';
 import type { z } from 'zod';
 import type { Lab, LabEvent } from '../lab.js';
+import type { OfKind, Sentences } from '../texts/lab-texts.js';
 import type { CommandParts } from './command-parts.js';
-
-type OfKind<Event extends LabEvent, Kind extends LabEvent['kind']> = Extract<Event, { readonly kind: Kind }>;
-/** A text for each code of the union: a missing one does not compile. */
-type TextOfEach<Event extends LabEvent> = {
-  readonly [Code in Event['code']]: (event: Extract<Event, { readonly code: Code }>) => string;
-};
 
 /** The output of --list, without and with --json. */
 interface Choices {
@@ -25,7 +20,7 @@ interface ReportParts<Params extends z.ZodObject, Event extends LabEvent, Result
   /** Printed by --list: the choices in detail. */
   readonly list?: () => Choices;
   /** The English steps of `texts.ts`. A report may add details to a step or to a verdict. */
-  readonly steps: TextOfEach<OfKind<Event, 'step'>>;
+  readonly steps: Sentences<OfKind<Event, 'step'>>;
   /** Printed before each step: the round or the mode to which the step belongs. */
   readonly stepPrefix?: (step: OfKind<Event, 'step'>) => string;
   /** Printed before the first act. */
@@ -38,7 +33,7 @@ interface ReportParts<Params extends z.ZodObject, Event extends LabEvent, Result
   readonly json?: (result: Result) => object;
   /** A page with plots: the option --html. */
   readonly page?: (result: Result) => string;
-  readonly verdicts: TextOfEach<OfKind<Event, 'verdict'>>;
+  readonly verdicts: Sentences<OfKind<Event, 'verdict'>>;
   /** Adds subcommands, such as `tristate lab rmi serve`. */
   readonly addCommands?: (lab: Command, parts: CommandParts) => void;
   /** Defined if the page of `console --export` offers the lab. That page has no shop, so it omits some of the form. */

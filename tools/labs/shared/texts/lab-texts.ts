@@ -2,9 +2,12 @@ import type { z } from 'zod';
 import type { LabEvent, Unfinished } from '../lab.js';
 import type { InvariantsVerdict } from '#hosts/observe/invariants.js';
 
-type OfKind<Event extends LabEvent, Kind extends LabEvent['kind']> = Extract<Event, { readonly kind: Kind }>;
+export type OfKind<Event extends LabEvent, Kind extends LabEvent['kind']> = Extract<
+  Event,
+  { readonly kind: Kind }
+>;
 
-/** A sentence for each `code` of a union. */
+/** A sentence for each `code` of a union. A missing sentence does not compile. */
 export type Sentences<Coded extends { readonly code: string }> = {
   readonly [Code in Coded['code']]: (coded: Extract<Coded, { readonly code: Code }>) => string;
 };

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
@@ -7,6 +7,53 @@ import { root } from '../shared/folders.mjs';
 
 const source = 'tools/console/page';
 const target = 'dist/console';
+
+/**
+ * An esbuild plugin that resolves the aliases of the page and of the labs to their sources. package.json points them to
+ * dist/, which has no compiled .tsx files.
+ */
+const aliasesToSources = {
+  name: 'aliases-to-sources',
+  setup: ({ onResolve, resolve }) =>
+    onResolve({ filter: /^#(console|labs)\// }, ({ path, kind }) =>
+      resolve(`./tools/${path.slice(1)}`, { kind, resolveDir: root }),
+    ),
+};
+
+/** Returns the folder of each lab in the registry that has the file `view/NAME`. */
+function listLabsWith(name) {
+  const lines = readFileSync(join(root, 'tools/labs/registry.ts'), 'utf8').matchAll(
+    /^export .*'\.\/([\w-]+)\//gm,
+  );
+  return [...lines]
+    .map(([, lab]) => lab)
+    .filter((lab) => existsSync(join(root, 'tools/labs', lab, 'view', name)));
+}
+
+/** An esbuild plugin that generates the module of labs/registered-views.d.ts, and the styles of these views. */
+const registeredViews = {
+  name: 'registered-views',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'registered-views';
+    const resolveDir = join(root, 'tools/labs');
+    onResolve({ filter: /\/registered-views\.(js|css)$/ }, ({ path }) => ({ path, namespace }));
+    onLoad({ filter: /\.css$/, namespace }, () => {
+      const imports = listLabsWith('style.css').map((lab) => `@import './${lab}/view/style.css';`);
+      return { contents: imports.join(''), loader: 'css', resolveDir };
+    });
+    onLoad({ filter: /\.js$/, namespace }, () => {
+      const labs = listLabsWith('view.ts');
+      const imports = labs.map(
+        (lab, index) => `import { view as view${index} } from './${lab}/view/view.js';`,
+      );
+      const entries = labs.map((lab, index) => `['${lab}', view${index}]`);
+      return {
+        contents: `${imports.join('')} export const registeredViews = [${entries.join()}];`,
+        resolveDir,
+      };
+    });
+  },
+};
 
 const commonOptions = {
   absWorkingDir: root,
@@ -19,6 +66,7 @@ const commonOptions = {
   target: ['es2023', 'chrome120', 'firefox121', 'safari17'],
   jsx: 'automatic',
   jsxImportSource: 'preact',
+  plugins: [aliasesToSources, registeredViews],
   write: false,
   logLevel: 'silent',
 };
@@ -30,9 +78,10 @@ const sharedModules = [
   ...['bars', 'command', 'outcome-mark', 'picture', 'recording', 'strategies-link'].map(
     (name) => `../parts/${name}.js`,
   ),
-  '../labs/consensus/columns.js',
-  '../labs/heartbeat/heartbeat-texts.js',
+  '#labs/shared/view/columns.js',
+  ...(existsSync(join(root, 'tools/labs/heartbeat')) ? ['#labs/heartbeat/texts.js'] : []),
   '../labs/lab-header.js',
+  '../labs/lab-view.js',
   '../runs/other-run.js',
   '../shop/basket.js',
   '../shop/orders.js',
@@ -63,7 +112,7 @@ const talkScreens = [
 const smallerPage = {
   name: 'smaller-page',
   setup: ({ onLoad }) =>
-    onLoad({ filter: /console[\\/]page[\\/].*\.tsx?$/ }, ({ path }) => {
+    onLoad({ filter: /(console[\\/]page|labs[\\/][\w-]+[\\/]view)[\\/].*\.tsx?$/ }, ({ path }) => {
       // Remove the import of `isExported`, because esbuild's `define` replaces only undeclared names. `isExported` then
       // becomes the constant `false`, and esbuild drops the code that only the page of `console --export` needs.
       const text = readFileSync(path, 'utf8').replace(/^import \{ isExported \} from .*$/m, '');
@@ -97,7 +146,7 @@ export async function bundlePage() {
     assetNames: '[name]-[hash]',
     splitting: true,
     define: { isExported: 'false' },
-    plugins: [smallerPage],
+    plugins: [...commonOptions.plugins, smallerPage],
     // A served page never loads the parts of an exported one.
     external: ['*/exported/parts.js', '*/exported/recorded-console.js'],
     loader: { '.woff2': 'file', '.svg': 'copy' },

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 
 import { capabilities } from '#hosts/lab-host.js';
-import type { LabEvent } from '#labs/lab.js';
+import type { LabEvent } from '#labs/shared/lab.js';
 import { labs } from '../labs.js';
 import { main } from '../main.js';
 import { listLabs } from '../reports/lab-list.js';
-import { renderEvent } from '../reports/render-event.js';
+import { renderEvent } from '#labs/shared/report/render-event.js';
 
 const output: Record<'stdout' | 'stderr', string> = { stdout: '', stderr: '' };
 
@@ -98,7 +98,7 @@ test('the text contains only the rendered events', async () => {
   });
   expect(events.at(-1)).toMatchObject({ kind: 'verdict', ok: true });
   const entry = labs.find(({ lab }) => lab.id === 'heartbeat');
-  const texts = events.map((event) => event.kind !== 'step' && entry && renderEvent(entry.texts, event));
+  const texts = events.map((event) => event.kind !== 'step' && entry && renderEvent(entry, event));
   const { stdout } = await run(line);
   expect(stdout).toBe(texts.flatMap((text) => (typeof text === 'string' ? [`${text}\n`] : [])).join(''));
 });

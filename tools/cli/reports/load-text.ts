@@ -1,7 +1,7 @@
 import type { Histogram } from '#protocols/histogram.js';
 import type { LoadEvent } from '#hosts/load/load-events.js';
 import type { LoadParams } from '#hosts/load/load-params.js';
-import { renderTable } from '../text-table.js';
+import { renderTable } from '#pictures/text-table.js';
 import { errorCount, sorted, type LoadResult } from '#load/load-result.js';
 import {
   describeAttempts,
@@ -25,12 +25,11 @@ export const loadTexts = {
     scenario: 'requests of the visitors, with weights',
     strategy: 'strategy of nginx during the load; unchanged without this option',
   } satisfies Record<keyof LoadParams, string>,
-  steps: {
-    'set-strategy': 'changing the strategy of nginx',
-    'open-accounts': 'customers open accounts',
-    'warm-up': 'warm-up',
-    measure: 'measuring',
-  } satisfies Record<StepCode, string>,
+  /** Only the codes and their order count: the console has the sentences, and the terminal shows a status line. */
+  steps: { 'set-strategy': true, 'open-accounts': true, 'warm-up': true, measure: true } satisfies Record<
+    StepCode,
+    true
+  >,
   page: true,
 };
 

@@ -3,8 +3,8 @@ import type { InvariantsVerdict } from '#hosts/observe/invariants.js';
 import { describeNeed } from '../runs/run-controls.js';
 import { brokenOf } from '../shell/invariants.js';
 import { translations } from '../shell/language.js';
-import type { AnyLabTexts } from './lab-texts.js';
-import { wordsOf } from './words.js';
+import type { AnyLabTexts } from '#labs/shared/texts/lab-texts.js';
+import { wordsOf } from '#pictures/code-as-words.js';
 
 const texts = translations(
   {

@@ -18,7 +18,9 @@ function followMove(path) {
     const former = new RegExp(`(?<=^(\\./|dist/)?tests/)(?=(${names})(/|$))`);
     if (former.test(path)) return path.replace(former, `${parent}/`);
   }
-  return path.replace(/(?<=^(\.\/|dist\/)?tests\/)systems\b/, 'system/other-machines');
+  return path
+    .replace(/(?<=^(\.\/|dist\/)?tests\/)systems\b/, 'system/other-machines')
+    .replace(/(?<=^(\.\/|dist\/)?tests\/)all(?=\/?$|\/(main|units)\b)/, 'support/test-all');
 }
 
 /**

@@ -29,6 +29,14 @@ it('finds a suite by the folder that it had in a release', () => {
   ]);
 });
 
+it('finds the former suites of tests/all, and keeps the paths of the rigs that are there now', () => {
+  expect(['tests/all', 'tests/all/units.test.ts', 'tests/all/cluster/main.ts'].map(toSourcePath)).toEqual([
+    'tests/support/test-all',
+    'tests/support/test-all/units.test.ts',
+    'tests/all/cluster/main.ts',
+  ]);
+});
+
 it("does not take an option's value for a path, which would select the suites on demand too", () => {
   expect(namesPath(['--outputFile', 'result.json', '-t', 'sold out', '--collectCoverageFrom', '*.ts'])).toBe(
     false,

@@ -9,7 +9,7 @@ import { transactionSchema } from '#contract/control/fault-schemas.js';
 import { finalOrder, placeOrder } from './place-order.js';
 import { Customer, plentifulProducts, ShopClient } from './shop-client.js';
 
-/** The table of DESIGN.md, "The public contract". */
+/** The routes of the public contract. */
 const ROUTES: readonly [method: string, path: string][] = [
   ['post', '/api/accounts'],
   ['get', '/api/accounts/{id}'],

@@ -23,7 +23,7 @@ const exercises = [
   ['3-missing-order', [/^stale-reads /], [/^primary-reads /]],
   ['4-long-outage', storm, storm],
   ['5-paid-twice', [/^double-charges /], [/^double-charges /]],
-  ['6-half-done-order', unconfirmedDebit, unconfirmedDebit],
+  ['6-paid-but-rejected', unconfirmedDebit, unconfirmedDebit],
   ['7-wrong-points', wrongPoints, wrongPoints],
   ['8-full-van', undelivered, undelivered],
 ] as const;

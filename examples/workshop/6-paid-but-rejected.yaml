@@ -3,7 +3,7 @@ question: Why have customers paid for orders that the shop did not confirm?
 about: >-
   The account service hung for a moment, and one of its instances crashed. Now some customers have less money, and no
   confirmed order to show for it.
-answer: Solved. {confirmed-orders} orders were confirmed, and the crash left no order half done.
+answer: Solved. {confirmed-orders} orders were confirmed, and no customer has paid for a rejected order.
 
 # Your part. You may change the values of this variant.
 variants:

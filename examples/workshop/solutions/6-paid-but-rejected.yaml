@@ -3,15 +3,15 @@ question: Why have customers paid for orders that the shop did not confirm?
 about: >-
   The account service hung for a moment, and one of its instances crashed. Now some customers have less money, and no
   confirmed order to show for it.
-answer: Solved. {confirmed-orders} orders were confirmed, and the crash left no order half done.
+answer: Solved. {confirmed-orders} orders were confirmed, and no customer has paid for a rejected order.
 
-# A wrong cure: one more instance serves the next orders, but does not finish the interrupted orders.
+# The solution: the coordinator logs each order, and repeats a step until it gets an answer.
 variants:
   yours:
     shop:
       values:
-        services: { account: { replicas: 3 } }
-        orders: { deadlineMs: 2000, protocol: none, batching: true }
+        services: { account: { replicas: 2 } }
+        orders: { deadlineMs: 2000, protocol: saga, batching: true }
 
 # The rest of the file is the task. Read it, but do not change it.
 shop:

@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.7.0
-appVersion: 0.7.0
+version: 0.8.0
+appVersion: 0.8.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.7.0
+      image: tristate:0.8.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18
@@ -23,10 +23,8 @@ annotations:
       image: nginx:1.30
   artifacthub.io/changes: |
     - kind: added
-      description: With pods.maxTurnWaitSeconds, the pods of the services take turns during an upgrade.
+      description: With env and secretEnv, an added service gets its own environment variables and secrets.
     - kind: added
-      description: With image.programTags, each program can have its own image tag.
-    - kind: added
-      description: With exposure.nodePort, the shop has a fixed port on each node.
+      description: With timeoutMs, an added service sets how long nginx waits for its response.
     - kind: changed
-      description: A process reports an image.tag other than the chart's version as a part of its version.
+      description: nginx has one worker by default (frontDoor.workers).

@@ -38,7 +38,7 @@ export const balancingPaths: PathItems = {
     put: {
       summary: 'Change balancing strategies and weights',
       description:
-        'Missing fields stay unchanged. A weight is 1 to 1000, and 100 by default. A restart of the control plane resets all changes.',
+        'Missing fields stay unchanged. A weight is 1 to 1000, and 100 by default. The store keeps the changes over a restart of the control plane.',
       admin: true,
       body: balancingChangeSchema,
       answers: { 200: { description: 'In force', schema: balancingSchema } },

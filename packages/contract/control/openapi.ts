@@ -48,7 +48,7 @@ export const controlPaths: PathItems = {
     put: {
       summary: 'Replace all changed settings',
       description:
-        'Missing fields return to their configured value. A restart of the control plane resets all changes.',
+        'Missing fields return to their configured value. The store keeps the changes over a restart of the control plane.',
       admin: true,
       body: settingsSchema,
       answers: { 200: { description: 'In force', schema: settingsViewSchema } },

@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from '@jest/globals';
 import { findProcess } from '#launcher/system/process-table.js';
+import { renderTotals } from '../../system/crash/histories/command.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { newTempFolder } from '../run/temp-folder.js';
 import { resultsFile } from './results.js';
@@ -145,6 +146,8 @@ it.each([
   ['skipped', 1, 'Another run of this test is using the engine, or is still cleaning up.'],
   ['passed', 0, 'Skipped: stage 1 X-Session of another account is rejected\n2 passed, 0 failed, 1 skipped'],
   ['passed', 0, '✓ 12 of 12  kill redis'],
+  ['passed', 0, renderTotals({ rounds: 66, failedRounds: 0 })],
+  ['failed', 1, renderTotals({ rounds: 66, failedRounds: 1 })],
   ['failed', 0, '✓ 1 of 12  kill nginx'],
   ['failed', 0, '0 passed, 0 failed, 31 skipped'],
   ['failed', 'SIGKILL', '2 passed, 0 failed'],

@@ -30,10 +30,16 @@ export async function checkHistories(minutes: number, firstSeed: number, json: b
     ...Object.fromEntries(names.map((name) => [name, sum(({ counts }) => counts[name])])),
     failedRounds: sum(({ findings }) => Math.sign(findings.length)),
   };
-  const header = Object.keys(totals).map((name) => name.replace('failedRounds', 'failed rounds'));
   if (json) printJson({ totals, rounds: reports });
-  else process.stdout.write(`\n${renderTable(header, [Object.values(totals).map(String)])}\n`);
+  else process.stdout.write(`\n${renderTotals(totals)}\n`);
   process.exitCode = Math.sign(totals.failedRounds);
+}
+
+/** Ends with the count of passed rounds, without which `npm run test:all` does not accept a unit. */
+export function renderTotals(totals: { rounds: number; failedRounds: number }): string {
+  const header = Object.keys(totals).map((name) => name.replace('failedRounds', 'failed rounds'));
+  const table = renderTable(header, [Object.values(totals).map(String)]);
+  return `${table}\n\n${totals.rounds - totals.failedRounds} passed, ${totals.failedRounds} failed`;
 }
 
 export function judgeSavedHistory(file: string): void {

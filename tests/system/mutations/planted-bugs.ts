@@ -66,7 +66,7 @@ export const mutations: readonly Mutation[] = [
     bug: 'a participant without open branches stops looking for them',
     of: '2pc',
     plant: participants.restsForever,
-    firstSeed: 17_200,
+    firstSeed: 82_000,
     breaks: [ends, settles],
   },
   {

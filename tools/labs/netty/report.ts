@@ -47,7 +47,7 @@ function renderResult({ measured, refused, workUs, cores }: NettyResult): string
         row('connections of each event loop', ({ loops }) =>
           loops.map(({ connections }) => connections).join(' + '),
         ),
-        row('threads of the event loops', ({ loops }) => loops.map(({ thread }) => thread).join(' + ')),
+        row('thread id of each loop', ({ loops }) => loops.map(({ thread }) => thread).join(' + ')),
       ],
       'right',
     ),

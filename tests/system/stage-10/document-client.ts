@@ -16,7 +16,8 @@ export class DocumentClient {
     this.operations = Object.entries(document.paths).flatMap(([path, methods]) =>
       Object.entries(methods).map(([method, operation]) => ({ path, method, ...operation })),
     );
-    this.withoutSuccess = new Set(this.operations.map(({ operationId }) => operationId));
+    /** The operations that have not succeeded yet, with the errors that each has received. */
+    this.withoutSuccess = new Map(this.operations.map(({ operationId }) => [operationId, []]));
   }
 
   async call(id, { body, ...values } = {}) {
@@ -24,6 +25,7 @@ export class DocumentClient {
     const token = this.tokens[Object.keys(operation.security[0] ?? {})[0]];
     const { status, type, data } = await this.send(operation, values, body, token);
     if (status < 300) this.withoutSuccess.delete(id);
+    else this.withoutSuccess.get(id)?.push(data);
     const { content } = operation.responses[status] ?? operation.responses.default;
     const schema = content === undefined ? { const: '' } : (content[type?.split(';')[0]]?.schema ?? false);
     if (!this.ajv.validate({ allOf: [schema], components: this.document.components }, data))
@@ -55,13 +57,20 @@ export async function callEveryOperation(api) {
   const gid = await actAsCustomer(api);
   await api.call('postControlTransactionsByGidRepair', { gid });
   await api.call('postControlRepairDryRuns', { body: { gids: [gid] } });
+  const name = 'order-2';
+  const callAll = async (wanted) => {
+    for (const { operationId, method, path } of api.operations)
+      if (method === wanted && !path.endsWith('{id}'))
+        await api.call(operationId, { gid, name, sku: 'MUG-BLU-1', service: 'search', member: 'postgres-2' });
+  };
+  // This round has no disturbance. In the later rounds, a read may rightly fail for lack of a synchronous replica.
+  await callAll('get');
   const ttlMs = 60_000;
   const unused = { correlationId: 'no-request', ttlMs };
   const fault = await api.call('postControlFaults', {
     body: { point: 'coordinator.decision.after-log', action: 'delay', durationMs: 1, ...unused },
   });
   const lag = await api.call('postControlDatabaseLags', { body: { lagMs: 1, ttlMs } });
-  const name = 'order-2';
   await api.call('postControlTraces', { body: unused });
   await api.call('postControlMembersByNameDrain', { name, forMs: ttlMs });
   await api.call('postControlProcessesByName', {
@@ -73,11 +82,6 @@ export async function callEveryOperation(api) {
   await api.call('putControlSettings', { body: { cache: { jitter: true }, overload: { enabled: true } } });
   await api.call('putControlDatabaseMode', { body: { mode: 'hot' } });
   await api.call('putControlDatabaseSynchronous', { body: { synchronous: 'flush' } });
-  const callAll = async (wanted) => {
-    for (const { operationId, method, path } of api.operations)
-      if (method === wanted && !path.endsWith('{id}'))
-        await api.call(operationId, { gid, name, sku: 'MUG-BLU-1', service: 'search', member: 'postgres-2' });
-  };
   // Responses have other fields during the faults than after them.
   await callAll('get');
   await api.call('postControlProcessesByName', { name, body: { act: 'heal' } });

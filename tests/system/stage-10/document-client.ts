@@ -63,7 +63,7 @@ export async function callEveryOperation(api) {
       if (method === wanted && !path.endsWith('{id}'))
         await api.call(operationId, { gid, name, sku: 'MUG-BLU-1', service: 'search', member: 'postgres-2' });
   };
-  // This round has no disturbance. In the later rounds, a read may rightly fail for lack of a synchronous replica.
+  // This round has no disturbance. Just after a change of the synchronous mode or a failover, a read can fail.
   await callAll('get');
   const ttlMs = 60_000;
   const unused = { correlationId: 'no-request', ttlMs };

@@ -21,7 +21,9 @@ export function newEventOutput(): (event: LabEvent) => void {
 /** Prints the text of each event: results to standard output, progress and errors to standard error. */
 export function newTextOutput(report: LabReport): (event: LabEvent) => void {
   // Rows that appear one by one show the progress; steps between them would interrupt the table.
-  const showStep = report.act === undefined ? progress : showStatus;
+  const printsRows = report.act !== undefined && report.hasTablePerAct !== true;
+  // Only a terminal has a status line. Without a terminal, a lab that prints no rows would be silent for minutes.
+  const showStep = report.act === undefined || (!printsRows && !process.stderr.isTTY) ? progress : showStatus;
   return (event) => {
     const text = renderEvent(report, event, hasColour());
     if (text === undefined) return;

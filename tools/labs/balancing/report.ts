@@ -68,6 +68,7 @@ export const balancingReport: LabReport = labReport(balancingLab, {
   steps: en.steps,
   stepPrefix: ({ scenario }) => scenario,
   act: renderScenario,
+  hasTablePerAct: true,
   result: () => '',
   verdicts: en.verdicts,
   page: ({ results }) => renderBalancingPage(results, new Date()),

@@ -27,6 +27,8 @@ interface ReportParts<Params extends z.ZodObject, Event extends LabEvent, Result
   readonly heading?: (params: z.output<Params>) => string;
   /** Printed at the end of each act; without it, the result shows all of them. */
   readonly act?: (act: OfKind<Event, 'act'>, colour: boolean) => string;
+  /** Set if each act prints a complete table, and not one row of a table that all acts share. */
+  readonly hasTablePerAct?: true;
   /** Empty if the acts show everything. */
   readonly result: (result: Result) => string;
   /** Fields that --json has in addition to those of the result. */
@@ -54,6 +56,7 @@ export interface LabReport {
   readonly stepPrefix?: (step: LabEvent) => string;
   readonly heading?: (params: object) => string;
   readonly act?: (act: LabEvent, colour: boolean) => string;
+  readonly hasTablePerAct?: true;
   readonly result: (result: object) => string;
   readonly json?: (result: object) => object;
   readonly page?: (result: object) => string;

@@ -80,7 +80,8 @@ export function commitTable(result: CommitBenchResult): Table {
     method:
       'Orders for random products, and all for one product. Rate and latency are relative to the batched saga with random ' +
       'products and as many clients. The last three columns count for each order, with the minimum of the published ' +
-      'protocol for a single order in brackets. Concurrent orders share writes and flushes. ' +
+      'protocol for a single order in brackets. The minimum of flushes includes one flush for the insert of the order. ' +
+      'Concurrent orders share writes and flushes. ' +
       describeRounds(cases[0]?.rounds.length ?? 0, result) +
       rowsOf(result).map(warnOfRejections).join(''),
     ...gridOf(rowsOf(result), {

@@ -1,5 +1,4 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { balancingReport } from '#labs/balancing/report.js';
 import { newTextOutput } from './lab-output.js';
 
 const { isTTY } = process.stderr;
@@ -9,13 +8,14 @@ afterEach(() => {
   process.stderr.isTTY = isTTY;
 });
 
-const step = { kind: 'step', code: 'measure', scenario: 'even', strategy: 'ewma', round: 2 };
-const text = '… even: measuring ewma, round 2';
-const rowsReport = { ...balancingReport, hasTablePerAct: undefined };
+const step = { kind: 'step', code: 'measure' };
+const text = '… measuring';
+const rowsReport = { steps: { measure: () => 'measuring' }, act: () => 'a row' };
+const tablesReport = { ...rowsReport, hasTablePerAct: true };
 
 test.each([
-  ['whole tables', 'a pipe', balancingReport, [`${text}\n`]],
-  ['whole tables', 'a terminal', balancingReport, [`\r\u001b[K${text}`]],
+  ['whole tables', 'a pipe', tablesReport, [`${text}\n`]],
+  ['whole tables', 'a terminal', tablesReport, [`\r\u001b[K${text}`]],
   ['rows', 'a pipe', rowsReport, []],
   ['rows', 'a terminal', rowsReport, [`\r\u001b[K${text}`]],
 ])('the steps of a lab that prints %s to %s never interrupt a table', (_acts, target, report, written) => {

@@ -214,6 +214,7 @@ services:
       - front-door=
       - console=
       - postgres=
+      - redis=
       - store=
       - postgres-had-data
       - record
@@ -233,6 +234,7 @@ services:
       - secrets-front-door:/secrets/front-door
       - secrets-console:/secrets/console
       - secrets-postgres:/secrets/postgres
+      - secrets-redis:/secrets/redis
       - secrets-store:/secrets/store
       - postgres-had-data:/secrets/postgres-had-data
       - record:/secrets/record
@@ -284,7 +286,12 @@ services:
     <<: *hardened
     image: ${TRISTATE_MIRROR:-}redis:8
     user: '999:999'
-    entrypoint: [redis-server]
+    # Redis has no option for a password file, and overwrites its command line when it starts.
+    entrypoint:
+      - sh
+      - -ec
+      - password=$$(cat /run/tristate/redis/password); exec redis-server "$$@" --requirepass "$$password"
+      - sh
     command:
       [
         --bind,
@@ -303,11 +310,15 @@ services:
         allkeys-lru,
       ]
     tmpfs: ['/data:size=16m']
+    depends_on:
+      secrets: { condition: service_completed_successfully }
     healthcheck:
-      test: [CMD, redis-cli, ping]
+      test: [CMD-SHELL, 'REDISCLI_AUTH=$$(cat /run/tristate/redis/password) redis-cli -e ping']
       interval: 3s
       timeout: 3s
       retries: 20
+    volumes:
+      - secrets-redis:/run/tristate:ro
 
   # Keeps the settings of the control plane, and which database failover is active. More than half of the members must run.
   store-1:
@@ -532,6 +543,7 @@ services:
       TRISTATE_HTTP_ADDRESS: inventory-1:8080
       TRISTATE_CALL_ADDRESS: inventory-1:9090
       TRISTATE_DATABASE_URL: postgres://inventory@postgres-1:5432/inventory
+      TRISTATE_REDIS_PASSWORD_FILE: /run/tristate/redis/password
     depends_on:
       postgres-1: { condition: service_healthy }
       database-failover-1: { condition: service_healthy }
@@ -550,6 +562,7 @@ services:
       TRISTATE_HTTP_ADDRESS: inventory-2:8080
       TRISTATE_CALL_ADDRESS: inventory-2:9090
       TRISTATE_DATABASE_URL: postgres://inventory@postgres-1:5432/inventory
+      TRISTATE_REDIS_PASSWORD_FILE: /run/tristate/redis/password
     depends_on:
       postgres-1: { condition: service_healthy }
       database-failover-1: { condition: service_healthy }
@@ -772,6 +785,7 @@ volumes:
   secrets-front-door: {}
   secrets-console: {}
   secrets-postgres: {}
+  secrets-redis: {}
   secrets-store: {}
   record: {}
   store-1: {}

@@ -14,11 +14,11 @@ import { keyFiles, keyFilesOf, publicKeyOf, signingKeyOf, type KeyFile } from '#
 
 /** Users of the servers in the official images. */
 const nodeUser = 1000;
-const postgresUser = 999;
-const userOf = (name: string): number => (name.startsWith('postgres') ? postgresUser : nodeUser);
+const serverUser = 999;
+const userOf = (name: string): number => (/^(postgres|redis)/.test(name) ? serverUser : nodeUser);
 
 /** Components that are not services of the shop. They call no service in its own name. */
-const outsiders = ['postgres', 'front-door', 'console', 'store'];
+const outsiders = ['postgres', 'redis', 'front-door', 'console', 'store'];
 
 const [root = '', ...components] = process.argv.slice(2);
 for (const volume of components.filter((component) => !component.includes('=')))
@@ -68,6 +68,9 @@ const callers = Object.fromEntries(
   ]),
 );
 for (const [component, role] of roles) {
+  if (component === 'redis' || component === 'inventory')
+    put(component, 'redis/password', secret('redis-password'));
+  if (component === 'redis') continue;
   const isOutsider = outsiders.includes(component);
   const needed: KeyFile[] = isOutsider ? ['admin-token'] : keyFilesOf(component, layout);
   for (const name of keyFiles) {

@@ -5,13 +5,17 @@ import { root } from '../../system/chart/tools.js';
 import { stopWhenOrphaned, type Engine } from './engine.js';
 import { run } from './run.js';
 
-interface ContainersOptions {
+export interface ContainersOptions {
   readonly engine: Engine;
   readonly ports: { readonly shop: number; readonly console: number; readonly prometheus: number };
   /** Version of the image. */
   readonly version: string;
   /** Compose files. Each one overrides those before it. */
   readonly files: readonly string[];
+  /** The folder to which the paths of the files are relative. Default: this checkout. */
+  readonly checkout?: string;
+  /** Default: a new name. */
+  readonly project?: string;
 }
 
 const downArguments = [
@@ -32,13 +36,14 @@ let made = 0;
 export class Containers {
   private readonly environment: Record<string, string>;
   private readonly composeCommand: readonly [string, ...string[]];
-  private readonly project = `tristate-test-${process.pid}-${(made += 1)}`;
   private watcher: ChildProcess | undefined;
+  readonly project: string;
   readonly url: string;
   readonly consoleUrl: string;
   readonly prometheusUrl: string;
 
-  constructor({ engine, ports, version, files }: ContainersOptions) {
+  constructor({ engine, ports, version, files, checkout = root, project }: ContainersOptions) {
+    this.project = project ?? `tristate-test-${process.pid}-${(made += 1)}`;
     this.environment = {
       ...engine.environment,
       TRISTATE_VERSION: version,
@@ -49,8 +54,8 @@ export class Containers {
     const options = [
       '--progress=quiet',
       '--project-directory',
-      root,
-      ...files.flatMap((file) => ['--file', path.resolve(root, file)]),
+      checkout,
+      ...files.flatMap((file) => ['--file', path.resolve(checkout, file)]),
       '-p',
       this.project,
     ];
@@ -104,7 +109,11 @@ export class Containers {
   }
 
   read(service: string, file: string): string {
-    return this.compose('exec', '-T', service, 'cat', file).trim();
+    return this.execute(service, 'cat', file);
+  }
+
+  execute(service: string, ...command: string[]): string {
+    return this.compose('exec', '-T', service, ...command).trim();
   }
 
   kill(service: string): void {

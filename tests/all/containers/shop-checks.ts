@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { ControlClient } from '#client/control-client.js';
 import { CustomerSession } from '#client/customer-session.js';
 import type { Cluster } from '#client/database-client.js';
@@ -7,6 +6,7 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
 import { TestCustomer } from '../../support/customer/test-customer.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
+import { restoreOntoEmptyServers, saveBackup } from './backups.js';
 import { loadThroughConsole, orderThroughConsole } from './console-checks.js';
 import type { Containers } from './containers.js';
 import { ProcessFaults } from './process-faults.js';
@@ -14,7 +14,6 @@ import { ProcessFaults } from './process-faults.js';
 /** Real servers on a busy machine. */
 const deadlineMs = 120_000;
 const ordersAtOnce = 4;
-const maxBackupBytes = 512 * 1024 * 1024;
 
 /** Checks of the shop in containers, also after containers were killed. */
 export class ShopChecks {
@@ -44,6 +43,7 @@ export class ShopChecks {
         () => loadThroughConsole(this.containers, this.adminToken),
         'on demand',
       ],
+      ['the cache fills, and Redis refuses a client without the password', () => this.cached()],
       ['two replicas follow the primary', () => this.replicated()],
       [
         'nginx sends no request to a killed instance, and uses it again after its restart',
@@ -73,6 +73,18 @@ export class ShopChecks {
       if (published.length > 0) assert.match(name, /nginx|console|prometheus/);
       for (const address of published) assert.equal(address, '127.0.0.1');
     }
+  }
+
+  private async cached(): Promise<void> {
+    const { containers } = this;
+    assert.match(containers.execute('redis', 'redis-cli', 'dbsize'), /^NOAUTH/);
+    const [product] = await listPlentifulProducts(this.frontDoor, 1);
+    assert.ok(product !== undefined);
+    const listKeys = 'REDISCLI_AUTH=$(cat /run/tristate/redis/password) redis-cli --scan';
+    await waitUntil('the product is in Redis', deadlineMs, async () => {
+      await this.frontDoor.call({ method: 'GET', path: `/api/products/${product.sku}` });
+      return containers.execute('redis', 'sh', '-c', listKeys).includes(product.sku) || undefined;
+    });
   }
 
   private async replicated(): Promise<void> {
@@ -113,24 +125,7 @@ export class ShopChecks {
     const { containers } = this;
     const customer = await TestCustomer.open(containers.url, { checksStock: false, deadlineMs });
     assert.equal((await customer.order()).status, 'CONFIRMED');
-    const backup = (command: string, input?: Buffer): Buffer => {
-      const [program, ...args] = containers.commandLine(
-        'exec',
-        '-T',
-        'postgres-1',
-        'bash',
-        '/opt/tristate/backup.sh',
-        command,
-      );
-      return execFileSync(program, args, { ...(input && { input }), maxBuffer: maxBackupBytes });
-    };
-    const archive = backup('save');
-    const servers = ['postgres-1', 'postgres-2', 'postgres-3'];
-    containers.loseVolumes(...servers);
-    const refuses = (name: string): boolean =>
-      containers.logOf(name).includes('refuses to start with an empty database');
-    await waitUntil('the refusal', deadlineMs, () => servers.some(refuses) || undefined);
-    backup('restore', archive);
+    await restoreOntoEmptyServers(containers, saveBackup(containers));
     await customer.during(() => this.replicated(), { pauseMs: 250 });
     await customer.requireCorrectBooks();
   }

@@ -18,3 +18,9 @@ it('containers can read the files of the repository where SELinux is enforced', 
   expect(mounts.length).toBeGreaterThan(0);
   expect(mounts.filter((mount) => !mount.endsWith(':ro,z'))).toEqual([]);
 });
+
+it('Redis demands a password, which only inventory is told', () => {
+  const told = services.filter(([, { environment }]) => environment?.TRISTATE_REDIS_PASSWORD_FILE);
+  expect(told.map(([name]) => name)).toEqual(['inventory-1', 'inventory-2']);
+  expect(Object.fromEntries(services).redis.entrypoint.join(' ')).toContain('--requirepass');
+});

@@ -85,7 +85,7 @@ const localOnly = [
   'TRISTATE_CODE_CACHE',
   'TRISTATE_STATE_ID',
   'TRISTATE_PASSWORD_COST',
-  // Under Compose, only the shop's containers can reach its Redis. security.test.ts checks the chart's password.
+  // In pods and containers, only inventory has it. security.test.ts and compose-file.test.ts check that.
   'TRISTATE_REDIS_PASSWORD_FILE',
 ];
 const podOnly = [

@@ -23,6 +23,7 @@ import { Observability } from './observability.js';
 import { run, works } from './run.js';
 import { ShopChecks } from './shop-checks.js';
 import { Steps } from './steps.js';
+import { checkUpgrade } from './upgrade-check.js';
 
 /**
  * `npm run test:containers`: runs stages 1 and 10 in containers, injects faults, and checks the data. All ports are
@@ -38,7 +39,7 @@ and passes. Images that cannot be pulled are made from Debian's packages, and ke
     )
     .option(
       '--all',
-      'also the checks on demand: the complete build, loads, pauses, monitoring, labs, each version of Compose',
+      'also the checks on demand: the complete build, loads, pauses, monitoring, labs, the upgrade, each version of Compose',
     )
     .exitOverride()
     .action(testContainers);
@@ -94,6 +95,7 @@ async function check(engine: Engine, extent: Extent): Promise<void> {
     }
     const override = writeOverride(folder, extent.isComplete ? root : writeOutputContext(folder));
     await checkStage10(steps, new Containers({ ...common, files: ['docker-compose.yml', override] }), extent);
+    if (extent.all) await checkUpgrade(steps, { ...common, files: ['docker-compose.yml', override] });
     await steps.run('the image is small', () => requireSmall(engine, image));
     await checkStage1(steps, new Containers({ ...common, files: ['tests/all/containers/stage-01.yml'] }));
   } finally {

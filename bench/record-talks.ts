@@ -63,8 +63,8 @@ export async function main(args: string[]): Promise<void> {
   if (only !== 'split-brain') await withShop({ stage: 1, port: Number(port) }, recordGrowth);
   if (only === 'growth') return;
   // `postgres.patience` stretches the primary's lease to 7.5 s, so that an audience sees the partition before a replica
-  // is promoted.
-  const own = { values: { postgres: { patience: 3 } }, sources: [], notices: [] };
+  // is promoted. A primary that waits for a replica could not go on alone, whatever its lease.
+  const own = { values: { postgres: { patience: 3, synchronous: 'none' } }, sources: [], notices: [] };
   const shop = { stage: 5, port: Number(port), own, networkFaults: true, clockFaults: true };
   const unsafe = { ...shop, environment: { TRISTATE_DATABASE_LEASE: 'wall-clock' } };
   const runs = {

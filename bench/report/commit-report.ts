@@ -68,8 +68,11 @@ function warnOfRejections(row: Row): string {
   return ` In the row "${nameOf(row)}", ${Math.round((100 * rejected) / all)} % of the orders were rejected. Its rate of ${rates} orders a second varies too much for a ratio to be precise.`;
 }
 
+/** Has only the rows with the most clients, where the protocols differ most. */
 export function commitTable(result: CommitBenchResult): Table {
   const { cases } = result;
+  const maxClients = Math.max(...cases.map(({ clients }) => clients));
+  const rows = rowsOf(result).filter(({ clients }) => clients === maxClients);
   const dividedBySaga = (figures: CommitFigures, figure: 'ordersPerSecond' | 'p50Ms'): string => {
     const saga = cases.find(
       (one) => one.case === 'saga' && one.skew === 'spread' && one.clients === figures.clients,
@@ -83,8 +86,8 @@ export function commitTable(result: CommitBenchResult): Table {
       'protocol for a single order in brackets. The minimum of flushes includes one flush for the insert of the order. ' +
       'Concurrent orders share writes and flushes. ' +
       describeRounds(cases[0]?.rounds.length ?? 0, result) +
-      rowsOf(result).map(warnOfRejections).join(''),
-    ...gridOf(rowsOf(result), {
+      rows.map(warnOfRejections).join(''),
+    ...gridOf(rows, {
       ...caseColumns,
       'rate ÷ saga': (one) => dividedBySaga(one, 'ordersPerSecond'),
       'p50 ÷ saga': (one) => dividedBySaga(one, 'p50Ms'),

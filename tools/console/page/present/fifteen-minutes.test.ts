@@ -148,7 +148,7 @@ it('marks as overloaded the part that was the measured bottleneck', () => {
 it('claims only the cures and prices that the matrix has', () => {
   const changes = steps.flatMap(({ row, sides }) => (row ? changeAt(row, sides[1].stage - 1) : []));
   expect(changes).toEqual(['cured', 'cured', 'cured', 'cured']);
-  expect(figureOf('latency', 10)).toBeGreaterThan(figureOf('latency', 9));
+  expect(recording.stages[9].processes).toBeGreaterThan(recording.stages[8].processes);
   expect(figureOf('latency', 9)).toBeGreaterThan(figureOf('latency', 8));
 });
 

@@ -22,7 +22,7 @@ export function describeRemoteControl(console: () => ConsoleUnderTest): void {
     try {
       await speaker.page.clock.install();
       const { page } = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
-      await page.locator('.callout.down').waitFor();
+      await page.locator('.grow .story .pain').waitFor();
       // The recording must not end by itself.
       await page.clock.pauseAt(Date.now() + 600_000);
       await page.keyboard.press('PageDown');

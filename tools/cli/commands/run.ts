@@ -68,8 +68,8 @@ An experiment starts shops of its own, with new data, and leaves your shop alone
 that shop, and "shop:" in the file is a precondition. docs/guide/experiments.md describes the file.
 
 A command after -- runs once under the load, without a shell, on your running shop. The load then continues until the
-shop serves, and every new version has handled enough orders and answered each of its routes, for at most 3 minutes.
-An outage that ends fails the run only with --max-outage or --max-failed.
+shop serves, and every new version has handled enough orders and answered each of its routes, for at most 3 minutes
+(10 for a slow canary). An outage that ends fails the run only with --max-outage or --max-failed.
 
 Exit code 0: the expectations hold. 1: one does not. 2: the file is invalid, the command failed, or the run is
 undecided. Lost orders and broken invariants give 1 even if the command failed.

@@ -33,10 +33,11 @@ function simulate({
   purchaseRate = 50,
   firstReading = [instance('account-1', 0)],
   isListed = true,
+  checks = [logIn, ownAccount],
 }) {
   const work = new VersionWork();
   work.add(firstReading, -Infinity);
-  const [requests, attempts, checks] = [[], [], [logIn, ownAccount]];
+  const [requests, attempts] = [[], []];
   for (let second = -3; ; second++) {
     const nowMs = second * 1_000;
     const success = { kind: 0, outcome: 'success', status: 201, dueMs: nowMs, doneMs: nowMs };
@@ -181,11 +182,28 @@ test.each([
   ],
   [
     'times out on a machine on which every answer is slow',
-    'undecided, undecided at 180',
+    'undecided, undecided at 181',
     { answerAt: (at) => (at % 3 === 0 ? hangs : { tookMs: 3_500 }), readMs: 2_000 },
   ],
 ])('a canary that %s: %s', (_, expected, shop) => {
   expect(run({ canaryAt: (at) => canary(5 * at), ...shop }, ['serving', 'routes'])).toBe(expected);
+});
+
+test.each([
+  [{ ownAccount: 100, logIn: 250 }, 'holds at 250'],
+  [{ ownAccount: 100, logIn: 281 }, 'undecided at 280'],
+  [{ ownAccount: 181, logIn: 181 }, 'undecided at 180'],
+])('waits for a canary while it answers further checks: first answers at %j: %s', (firstAt, expected) => {
+  const answerAt = (at, check, name) =>
+    name === 'account-canary-1' &&
+    at < (check === logIn ? firstAt.logIn : firstAt.ownAccount) && { version: undefined };
+  expect(run({ canaryAt: (at) => canary(5 * at), answerAt }, ['routes'])).toBe(expected);
+});
+
+test('waits for a canary for at most 10 minutes', () => {
+  const checks = [170, 340, 510, 680].map((firstAt) => ({ ...logIn, name: `${firstAt}`, firstAt }));
+  const answerAt = (at, { firstAt }) => at < firstAt && { version: undefined };
+  expect(run({ canaryAt: (at) => canary(5 * at), answerAt, checks }, ['routes'])).toBe('undecided at 600');
 });
 
 test('a shop whose instances were all replaced is a new version, even with the same version number', () => {

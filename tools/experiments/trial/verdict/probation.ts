@@ -40,7 +40,7 @@ interface Gap {
 
 /** The times count from the end of the command. docs/reference/watch.md states these limits. */
 const settleMs = 30_000;
-const maxProbationMs = 180_000;
+const probationMs = { usual: 180_000, max: 600_000 } as const;
 const minCalmMs = 5_000;
 /** For this time, a candidate needs the `wanted` numbers of orders and answers. Then `min` is enough, for a slow shop. */
 const wantedForMs = 60_000;
@@ -104,10 +104,28 @@ export function judgeProbation(evidence: Evidence): Ruling {
   const hasPassed = checks.every(({ verdict }) => verdict === 'holds');
   return {
     checks,
-    isFinal: hasPassed || isCondemned || isWrong || keepsFailing || elapsedMs >= maxProbationMs,
+    isFinal: hasPassed || isCondemned || isWrong || keepsFailing || nowMs >= findEndMs(evidence, gaps),
     lacking: gaps.map(({ check }) => check),
     leftOut: listLeftOut(evidence, gaps),
   };
+}
+
+/**
+ * Chance decides which requests reach a canary, and a slow shop gives the shoppers few tries. So while a canary lacks
+ * answers, the time counts from the last check that a canary has answered rightly for the first time.
+ */
+function findEndMs({ command, attempts }: Evidence, gaps: readonly Gap[]): number {
+  const canaries = new Set(gaps.flatMap(({ version }) => (version?.isCanary ? version : [])));
+  let fromMs = command.toMs;
+  for (const canary of canaries) {
+    const answered = new Set<Check>();
+    for (const { check, version, trouble, doneMs } of attempts) {
+      if (check === undefined || version !== canary || trouble !== undefined || answered.has(check)) continue;
+      answered.add(check);
+      fromMs = Math.max(fromMs, doneMs);
+    }
+  }
+  return Math.min(fromMs + probationMs.usual, command.toMs + probationMs.max);
 }
 
 export function toCheck(

@@ -200,6 +200,11 @@ test.each([
   expect(run({ canaryAt: (at) => canary(5 * at), answerAt }, ['routes'])).toBe(expected);
 });
 
+test('waits for the orders of a canary that has answered its last check late', () => {
+  const answerAt = (at, check) => at < (check === logIn ? 200 : 100) && { version: undefined };
+  expect(run({ canaryAt: (at) => canary(5 * at), answerAt, purchaseRate: 0.2 })).toBe('holds, holds at 250');
+});
+
 test('waits for a canary for at most 10 minutes', () => {
   const checks = [170, 340, 510, 680].map((firstAt) => ({ ...logIn, name: `${firstAt}`, firstAt }));
   const answerAt = (at, { firstAt }) => at < firstAt && { version: undefined };

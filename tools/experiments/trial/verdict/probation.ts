@@ -104,20 +104,19 @@ export function judgeProbation(evidence: Evidence): Ruling {
   const hasPassed = checks.every(({ verdict }) => verdict === 'holds');
   return {
     checks,
-    isFinal: hasPassed || isCondemned || isWrong || keepsFailing || nowMs >= findEndMs(evidence, gaps),
+    isFinal: hasPassed || isCondemned || isWrong || keepsFailing || nowMs >= findEndMs(evidence),
     lacking: gaps.map(({ check }) => check),
     leftOut: listLeftOut(evidence, gaps),
   };
 }
 
 /**
- * Chance decides which requests reach a canary, and a slow shop gives the shoppers few tries. So while a canary lacks
- * answers, the time counts from the last check that a canary has answered rightly for the first time.
+ * Chance decides which requests reach a canary, and a slow shop gives the shoppers few tries. So the time counts
+ * from the last check that a canary has answered rightly for the first time.
  */
-function findEndMs({ command, attempts }: Evidence, gaps: readonly Gap[]): number {
-  const canaries = new Set(gaps.flatMap(({ version }) => (version?.isCanary ? version : [])));
+function findEndMs({ command, attempts, knownVersions }: Evidence): number {
   let fromMs = command.toMs;
-  for (const canary of canaries) {
+  for (const canary of knownVersions.filter(({ isCanary }) => isCanary)) {
     const answered = new Set<Check>();
     for (const { check, version, trouble, doneMs } of attempts) {
       if (check === undefined || version !== canary || trouble !== undefined || answered.has(check)) continue;

@@ -1,4 +1,3 @@
-import { createInterface } from 'node:readline/promises';
 import type { Command, Option } from 'commander';
 
 import { describeWaiting } from '#client/cluster-notices.js';
@@ -10,6 +9,7 @@ import { forceAtNextStart } from '#launcher/postgres/lost-primary.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import { isAlive } from '#launcher/system/process-table.js';
+import { confirm } from '../confirm.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { withState } from '../suggested-state.js';
@@ -103,10 +103,5 @@ async function confirmLoss(
       'received is lost to the shop, also if it was confirmed. That is all that was written while it was down or cut off.\n' +
       '! If one of the other servers returns with its data, that data is set aside, and not deleted.\n',
   );
-  if (yes) return;
-  if (!process.stdin.isTTY) throw new Failure('Nothing was promoted. Add --yes to accept this loss.');
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await terminal.question('Type "yes" to accept this loss: ').catch(() => '');
-  terminal.close();
-  if (answer.trim() !== 'yes') throw new Failure('Nothing was promoted.');
+  await confirm(yes, 'accept this loss', 'Nothing was promoted.');
 }

@@ -253,7 +253,6 @@ services:
       - postgres-had-data:/var/lib/tristate
       - secrets-postgres:/run/tristate:ro
       - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro,z
-      - ./charts/tristate/files/postgres-backup.sh:/opt/tristate/backup.sh:ro,z
       - ./deploy/postgres/databases:/opt/tristate/databases:ro,z
 
   postgres-2:
@@ -266,7 +265,6 @@ services:
       - postgres-had-data:/var/lib/tristate
       - secrets-postgres:/run/tristate:ro
       - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro,z
-      - ./charts/tristate/files/postgres-backup.sh:/opt/tristate/backup.sh:ro,z
       - ./deploy/postgres/databases:/opt/tristate/databases:ro,z
 
   postgres-3:
@@ -279,7 +277,6 @@ services:
       - postgres-had-data:/var/lib/tristate
       - secrets-postgres:/run/tristate:ro
       - ./charts/tristate/files/postgres-server.sh:/opt/tristate/server.sh:ro,z
-      - ./charts/tristate/files/postgres-backup.sh:/opt/tristate/backup.sh:ro,z
       - ./deploy/postgres/databases:/opt/tristate/databases:ro,z
 
   redis:

@@ -1,5 +1,6 @@
 import { Command, CommanderError, Option } from 'commander';
 
+import { addBackup } from './commands/backup.js';
 import { addBalance } from './commands/balance.js';
 import { addConsole } from './commands/console.js';
 import { addDatabase } from './commands/database.js';
@@ -15,6 +16,7 @@ import { addMembers } from './commands/members.js';
 import { addOrder } from './commands/order.js';
 import { addProcess } from './commands/process.js';
 import { addRelease } from './commands/release.js';
+import { addMoveToVolumes, addRestore } from './commands/restore.js';
 import { addRun } from './commands/run.js';
 import { addSecrets } from './commands/secrets.js';
 import { addSettings } from './commands/settings.js';
@@ -71,6 +73,7 @@ const commandGroups = {
   'Look inside:': [addVerify, addTransaction, addDatabase, addMembers, addStore],
   'Break and tune:': [addProcess, addFault, addSettings, addBalance],
   'Measure and compare:': [addLoad, addLab, addRun, addEvolution],
+  'Keep the data:': [addBackup, addRestore, addMoveToVolumes],
   'Set up:': [addDoctor, addSecrets],
 };
 
@@ -94,7 +97,7 @@ export function newProgram(): Command {
     .addOption(
       new Option(
         kubeOption,
-        'shop in Kubernetes, as RELEASE or NAMESPACE/RELEASE, for forward and each command with --url; needs kubectl',
+        'shop in Kubernetes, as RELEASE or NAMESPACE/RELEASE, for forward, backup, restore and each command with --url; needs kubectl',
       ).env('TRISTATE_KUBE'),
     )
     .hook('preAction', refuseUnusedToken)

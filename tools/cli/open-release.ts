@@ -3,6 +3,9 @@ import { Failure } from '#client/failure.js';
 import { Release } from '#kube/release.js';
 import { kubeOption } from './options.js';
 
+/** `doctor` checks the cluster before a release exists, `forward` opens its own tunnel, and the others need no front door. */
+const findOwnRelease = ['doctor', 'forward', 'backup', 'restore', 'move-to-volumes'];
+
 /**
  * Runs before each command. With `--kube`, it opens a tunnel to the front door of the release. The command then works as
  * with `--url` and `--admin-token-file`.
@@ -13,8 +16,7 @@ export async function openRelease(program: Command, command: Command): Promise<v
   const name = kubeOption.slice('--'.length).replace(/ .*/, '');
   const own = command.getOptionValue(name) as string | undefined;
   const address = own ?? (program.getOptionValue(name) as string | undefined);
-  // `doctor` checks the cluster before a release exists, and `forward` opens its own tunnel.
-  if (address === undefined || ['doctor', 'forward'].includes(command.name())) return;
+  if (address === undefined || findOwnRelease.includes(command.name())) return;
   const url = command.options.find(({ long }) => long === '--url');
   if (url === undefined || url.hidden) {
     // Of the environment, it is meant for other commands.

@@ -430,7 +430,7 @@ stop() {
   [ -z "$server" ] || kill -INT "$server" 2>/dev/null
 }
 
-# postgres-backup.sh needs only the functions.
+# `tristate restore` needs only the functions.
 [ "${BASH_SOURCE[0]}" = "$0" ] || return 0
 if [ "${1-}" = hand-over ]; then
   [ -z "$MEMBERS" ] || hand_over "$2"
@@ -441,6 +441,12 @@ trap stop TERM INT
 rm -f "$leaving"
 write_replicator_password
 mkdir -p "$volume"
+# `tristate restore` replaces the data while this file exists, and while this script does not have the lock.
+while [ -e "$volume/restoring" ]; do
+  complain 'waits for the end of a restore. If `tristate restore` was interrupted, run it again'
+  [ -z "$stopping" ] || exit 0
+  sleep 0.5
+done
 # After a forced deletion, the former pod still runs for some seconds, with the same volume. PostgreSQL's own lock does not
 # see into another container, and two servers would corrupt the data. The server inherits this lock.
 exec 9>"$volume/lock" || exit 1

@@ -33,8 +33,6 @@ data:
   databases: {{ join " " $databases | quote }}
   server.sh: |
     {{- .Files.Get "files/postgres-server.sh" | trim | nindent 4 }}
-  backup.sh: |
-    {{- .Files.Get "files/postgres-backup.sh" | trim | nindent 4 }}
 ---
 apiVersion: v1
 kind: Service

@@ -1,5 +1,6 @@
 import pg from 'pg';
 import type { DatabaseMember } from '#database/config.js';
+import { clusterTables } from '#database/postgres/cluster-tables.js';
 import { formatLsn } from '#database/postgres/position.js';
 import {
   clusterDatabase,
@@ -14,24 +15,6 @@ import { endsOf, unenforcedMark } from './observe-member.js';
 
 const timeoutMs = 3_000;
 const checkpointTimeoutMs = 10_000;
-
-const tables = [
-  `CREATE TABLE IF NOT EXISTS lease (
-     one boolean PRIMARY KEY DEFAULT true CHECK (one),
-     epoch int NOT NULL,
-     primary_name text NOT NULL,
-     expires_at timestamptz NOT NULL,
-     renewed_at timestamptz NOT NULL,
-     synchronous text NOT NULL,
-     synchronous_replicas int NOT NULL)`,
-  `CREATE TABLE IF NOT EXISTS epochs (
-     epoch int PRIMARY KEY,
-     primary_name text NOT NULL,
-     began_at_lsn pg_lsn NOT NULL,
-     began_at timestamptz NOT NULL)`,
-  'ALTER TABLE epochs ADD COLUMN IF NOT EXISTS is_lossless boolean NOT NULL DEFAULT false',
-  'GRANT SELECT ON lease, epochs TO PUBLIC',
-];
 
 /** Commands of the database failover to a member. All are idempotent. */
 export class MemberCommands {
@@ -66,7 +49,7 @@ export class MemberCommands {
       await keepLogFor(link, slotOf(name));
     const beganAt = epoch === 1 ? '0/0' : await beginning(link);
     const statements = [
-      ...tables,
+      ...clusterTables,
       // Unlike a table, this comment is readable from every database of a server. So a read can return the
       // epoch of its rows.
       `COMMENT ON DATABASE ${clusterDatabase} IS '${epoch}'`,

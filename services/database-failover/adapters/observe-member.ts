@@ -87,6 +87,7 @@ const lookWithEpoch = (replicas: number): string => `
   ) AS latest ON true, (
     SELECT json_agg(json_build_object('epoch', epoch, 'primary', primary_name, 'beganAt', began_at) ORDER BY epoch DESC) AS lossy
     FROM epochs WHERE epoch > 1 AND to_jsonb(epochs) -> 'is_lossless' IS DISTINCT FROM 'true'
+      AND to_jsonb(epochs) -> 'is_restore' IS DISTINCT FROM 'true'
   ) AS losses`;
 
 const lookSchema = z.object({

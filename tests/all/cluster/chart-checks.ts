@@ -6,6 +6,7 @@ import { kubeVersionOption } from '#kube/chart-needs.js';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
+import { moveDespiteKills, restoreAfterKill, withBackupFolder } from './backup-checks.js';
 import { CalmChecks } from './calm-checks.js';
 import type { Check, Target } from './check.js';
 import { helm, kubectl, namespace, pollLater, run, tristate } from './commands.js';
@@ -83,14 +84,25 @@ export class ChartChecks {
       ],
       [
         'persistence: emptied servers sell nothing until a restore',
-        () => loseVolumes(),
+        () => withBackupFolder(loseVolumes),
         { installation: false },
       ],
       [
         'persistence: an emptied single server sells nothing until a restore',
-        () => loseVolumes(...overlayOf('01-single')),
+        () => withBackupFolder(() => loseVolumes(...overlayOf('01-single'))),
         { installation: false },
       ],
+      [
+        'backup: a killed restore of separate clusters at stage 9 is repeated',
+        () =>
+          restoreAfterKill(
+            ...overlayOf('09-application-split'),
+            '--set',
+            'postgres.layout=separate,postgres.replicas=1',
+          ),
+        { installation: false },
+      ],
+      ['backup: a release moves onto volumes despite kills', moveDespiteKills, { installation: false }],
       ['a second sync of the rendered chart replaces no pod', () => this.sync(), { installation: false }],
       [
         'a PostgreSQL like that of CloudNativePG keeps the data',

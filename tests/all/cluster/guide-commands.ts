@@ -1,19 +1,29 @@
-import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { root } from '../../system/chart/tools.js';
+import { commandsOfManual } from '../../support/manual-commands.js';
 import { namespace, run } from './commands.js';
 
-/** Runs the commands of the n-th block below a heading of docs/guide/kubernetes.md, in the namespace of the checks. */
-export async function followGuide(heading: string, block = 0): Promise<void> {
-  const guide = readFileSync(path.join(root, 'docs/guide/kubernetes.md'), 'utf8');
-  const commands = guide.split(`# ${heading}\n`)[1]?.match(/(?<=```sh\n)[^`]+/g)?.[block];
-  assert.ok(commands, `the guide has no such commands below "${heading}"`);
-  for (const command of commands.trim().split('\n')) {
-    const adapted = command
-      .replaceAll(/(?<=--namespace |--kube )shop/g, namespace)
-      .replaceAll('shop.tar.gz', path.join(tmpdir(), `${namespace}.tar.gz`));
-    await run('bash', '-c', adapted);
-  }
+export const backupFile = path.join(tmpdir(), `tristate-cluster-${process.pid}`, 'shop.backup');
+
+/** Returns a command of the manual for the release in this namespace, with a temporary file as the backup. */
+function adapt(command: readonly string[] = [], inNamespace: string): string[] {
+  const replacements: Record<string, string> = {
+    'shop/shop': `${inNamespace}/shop`,
+    'shop.backup': backupFile,
+  };
+  return ['bootstrap/tristate.mjs', ...command.map((word) => replacements[word] ?? word)];
 }
+
+const [backup, restore] = commandsOfManual('backup.md', 'In Kubernetes');
+const [move] = commandsOfManual('kubernetes.md', 'Move a release onto volumes');
+
+export const restoreCommand = (inNamespace = namespace): string[] => [
+  ...adapt(restore, inNamespace),
+  '--yes',
+];
+export const moveCommand = (): string[] => adapt(move, namespace);
+
+export const backUp = (inNamespace = namespace): Promise<string> =>
+  run(process.execPath, ...adapt(backup, inNamespace));
+export const restoreBackup = (inNamespace = namespace): Promise<string> =>
+  run(process.execPath, ...restoreCommand(inNamespace));

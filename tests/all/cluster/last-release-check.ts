@@ -4,9 +4,10 @@ import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { buildRelease } from '../../system/releases/build-release.js';
 import { engineFolder } from '../containers/engine.js';
+import { withBackupFolder } from './backup-checks.js';
 import { skippedOnForeignNodes, type Target } from './check.js';
-import { helm, kubectl, pollLater, tristate } from './commands.js';
-import { followGuide } from './guide-commands.js';
+import { helm, kubectl, pollLater, run, tristate } from './commands.js';
+import { moveCommand } from './guide-commands.js';
 import { provideImage } from './local-cluster.js';
 import { openCustomer, orderDuring } from './order-during.js';
 import { deleteByForce } from './persistence-check.js';
@@ -49,7 +50,7 @@ export async function upgradeLastRelease({ kindCluster }: Target): Promise<strin
       pollLater,
     ),
   );
-  await followGuide('Move a release onto volumes');
+  await withBackupFolder(() => run(process.execPath, ...moveCommand()));
   await deleteByForce('postgres');
   await allReady();
   await customer.during(allReady, { pauseMs: 250 });

@@ -9,6 +9,7 @@ import { stopWhenOrphaned } from '../containers/engine.js';
 import { run } from '../containers/run.js';
 import { Steps } from '../containers/steps.js';
 import { runProgram } from '../../support/run-program.js';
+import { restoreInNewCluster } from './backup-checks.js';
 import { ChartChecks } from './chart-checks.js';
 import type { Check, Target, Tool } from './check.js';
 import { enter, findObstacle, isInEngine, withClosedEngine } from './closed-engine.js';
@@ -137,8 +138,13 @@ function selectChecks(
     () => followTutorial(target),
     asUser,
   ];
+  const newCluster: Check = [
+    'new cluster: the orders of a deleted cluster return',
+    () => restoreInNewCluster(target),
+    asUser,
+  ];
   const ofChart = new ChartChecks(target).all();
-  const all = [...(minikube ? [] : [...ofChart, underOrders, unkind]), loop, tutorial];
+  const all = [...(minikube ? [] : [...ofChart, underOrders, unkind, newCluster]), loop, tutorial];
   const matches = patterns.flatMap((pattern) => findMatches(all, pattern, command));
   const byDefault = minikube ? [tutorial] : all;
   const chosen = patterns.length === 0 ? [...byDefault] : matches;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { kubectl, linesOf, pollLater, tristate } from './commands.js';
-import { followGuide } from './guide-commands.js';
+import { backUp, restoreBackup } from './guide-commands.js';
 import { openCustomer, orderDuring } from './order-during.js';
 import { allReady, ofShop, pods, replaced } from './pods.js';
 import { findPrimary } from './primary.js';
@@ -34,7 +34,7 @@ export async function loseVolumes(...options: string[]): Promise<void> {
   await installRelease(chartFolder, ...options);
   const customer = await openCustomer(await findUrl());
   assert.equal((await customer.order()).status, 'CONFIRMED');
-  await followGuide('Back up and restore');
+  await backUp();
 
   await kubectl('delete', 'persistentvolumeclaims', '--selector', ofData, '--wait=false');
   await kubectl('delete', 'pods', '--selector', ofData, '--grace-period', '1');
@@ -45,8 +45,7 @@ export async function loseVolumes(...options: string[]): Promise<void> {
   for (const { metadata } of await pods('postgres'))
     await assert.rejects(kubectl('exec', metadata.name, '--', 'pg_isready', '-h', '/tmp'));
 
-  await followGuide('Back up and restore', 1);
-  await allReady();
+  await restoreBackup();
   await customer.during(allReady, { pauseMs: 250 });
   await customer.requireCorrectBooks();
   await tristate('verify');

@@ -1,26 +1,52 @@
-import { execFileSync } from 'node:child_process';
+import assert from 'node:assert/strict';
+import { execFile, execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { commandsOfManual } from '../../support/manual-commands.js';
+import { root } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import type { Containers } from './containers.js';
 
 const deadlineMs = 120_000;
 const maxBackupBytes = 512 * 1024 * 1024;
 const servers = ['postgres-1', 'postgres-2', 'postgres-3'];
-const backupScript = ['bash', '/opt/tristate/backup.sh'];
+const [backupCommand = [], restoreCommand = []] = commandsOfManual('backup.md', 'Under Compose');
 
-function runInServer(containers: Containers, command: readonly string[], input?: Buffer): Buffer {
-  const [program, ...args] = containers.commandLine('exec', '-T', 'postgres-1', ...command);
-  return execFileSync(program, args, { ...(input && { input }), maxBuffer: maxBackupBytes });
+/** As the manual of 0.9.0 has it. */
+const formerCommand =
+  'PGPASSWORD=$(cat /run/tristate/database/replicator.password) pg_basebackup -h 127.0.0.1 -U replicator -D - -F tar -z -X fetch -c fast';
+
+export async function withBackupFile<Result>(work: (file: string) => Promise<Result>): Promise<Result> {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tristate-backup-'));
+  return work(path.join(folder, 'shop.backup')).finally(() => rmSync(folder, { recursive: true }));
 }
 
-export function saveBackup(containers: Containers, command = [...backupScript, 'save']): Buffer {
-  return runInServer(containers, command);
+async function tristate(containers: Containers, command: readonly string[], file: string): Promise<string> {
+  const words = command.map((word) => (word === 'shop.backup' ? file : word));
+  const args = [path.join(root, 'bootstrap/tristate.mjs'), ...words, '--project', containers.project];
+  const env = { ...process.env, ...containers.environment };
+  return (await promisify(execFile)(process.execPath, args, { env })).stdout;
 }
 
-/** Deletes the data of all servers, waits until they refuse to start, and restores the archive. */
-export async function restoreOntoEmptyServers(containers: Containers, archive: Buffer): Promise<void> {
+export const backUp = (containers: Containers, file: string): Promise<string> =>
+  tristate(containers, backupCommand, file);
+
+export async function restore(containers: Containers, file: string): Promise<void> {
+  assert.match(await tristate(containers, [...restoreCommand, '--yes'], file), /All invariants hold/);
+}
+
+/** Writes a backup of 0.9.0. The server may be a replica. */
+export function saveAsFormerly(containers: Containers, server: string, file: string): void {
+  const [program, ...args] = containers.commandLine('exec', '-T', server, 'sh', '-c', formerCommand);
+  writeFileSync(file, execFileSync(program, args, { maxBuffer: maxBackupBytes }));
+}
+
+/** Deletes the data of all servers, and waits until they refuse to start. */
+export async function emptyServers(containers: Containers): Promise<void> {
   containers.loseVolumes(...servers);
   const refuses = (name: string): boolean =>
     containers.logOf(name).includes('refuses to start with an empty database');
   await waitUntil('the refusal', deadlineMs, () => servers.some(refuses) || undefined);
-  runInServer(containers, [...backupScript, 'restore'], archive);
 }

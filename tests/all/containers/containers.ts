@@ -34,7 +34,7 @@ let made = 0;
 
 /** The containers of a compose file, with a project name and ports for this test only. */
 export class Containers {
-  private readonly environment: Record<string, string>;
+  readonly environment: Record<string, string>;
   private readonly composeCommand: readonly [string, ...string[]];
   private watcher: ChildProcess | undefined;
   readonly project: string;

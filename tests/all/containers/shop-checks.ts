@@ -6,7 +6,7 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
 import { TestCustomer } from '../../support/customer/test-customer.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { restoreOntoEmptyServers, saveBackup } from './backups.js';
+import { backUp, emptyServers, restore, withBackupFile } from './backups.js';
 import { loadThroughConsole, orderThroughConsole } from './console-checks.js';
 import type { Containers } from './containers.js';
 import { ProcessFaults } from './process-faults.js';
@@ -56,7 +56,7 @@ export class ShopChecks {
       ],
       ['a crash fault ends process 1, and the engine restarts its container', () => this.faults.crash()],
       ['a pause fault silences process 1, which then continues', () => this.faults.pause(), 'on demand'],
-      ['emptied servers sell nothing until a restore', () => this.restored(), 'on demand'],
+      ['a backup returns while a customer buys, and onto emptied servers', () => this.restored()],
       ['all invariants hold', () => this.conserved()],
       ['a service ends at SIGTERM', () => this.stopped()],
       ['the process that configures nginx outlives a restart of nginx', () => this.outlivedNginx()],
@@ -125,7 +125,13 @@ export class ShopChecks {
     const { containers } = this;
     const customer = await TestCustomer.open(containers.url, { checksStock: false, deadlineMs });
     assert.equal((await customer.order()).status, 'CONFIRMED');
-    await restoreOntoEmptyServers(containers, saveBackup(containers));
+    await withBackupFile(async (file) => {
+      const buyer = await TestCustomer.open(containers.url, { checksStock: false, deadlineMs });
+      await buyer.during(() => backUp(containers, file), { pauseMs: 100 });
+      await buyer.during(() => restore(containers, file), { pauseMs: 1_000 });
+      await emptyServers(containers);
+      await restore(containers, file);
+    });
     await customer.during(() => this.replicated(), { pauseMs: 250 });
     await customer.requireCorrectBooks();
   }

@@ -16,8 +16,8 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
       // A pod cannot call the launcher's guard. So this script itself checks that a data folder is only a copy of the
       // primary's data before it deletes the folder.
       'charts/tristate/files/postgres-server.sh',
-      // This script removes only the unpacked files of a restore that has failed.
-      'charts/tristate/files/postgres-backup.sh',
+      // This file removes only the unpacked files of a restore that has failed.
+      'tools/backup/unpack.ts',
       // `npm run deploy -- --delete-data` removes the folders of the shop's deleted volumes on minikube's nodes.
       'tools/deploy/clusters.ts',
       // These files remove only unpacked container images in dist/deploy.

@@ -57,6 +57,7 @@ const suiteRows: Row[] = [
   ['e2e/evolve', 15, 'e2e/on-demand/evolve'],
   ['e2e/disturbances', 15, 'e2e/on-demand/(disturbances|hostile|releases|watch)'],
   ['e2e/own-values', 15, 'e2e/on-demand/(own-values|separate|shipping|tickets|external)'],
+  ['e2e/backup', 10, 'e2e/on-demand/backup'],
   ['e2e/on-demand', 15, 'e2e/on-demand/'],
   ['e2e/other', 15, 'e2e/'],
 ];
@@ -94,6 +95,8 @@ const clusterRows: Row[] = [
   ['deploy-under-orders', 16, '^deploy under orders'],
   ['unkind-deploy', 20, '^unkind deploy'],
   ['restore', 14, '^persistence: .*restore'],
+  ['backup', 18, '^backup: '],
+  ['new-cluster', 12, '^new cluster: '],
   ['storage', 19, '^persistence: data', '^a second sync', '^a PostgreSQL like'],
 ];
 const userRows: Row[] = [

@@ -1,6 +1,6 @@
 // Each shop's state folder is private. So under root, these tests meet databases that lie outside the state folder.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { dataFolderOf, findStateFolder } from '#launcher/state/state-folder.js';
@@ -8,9 +8,10 @@ import { itIf } from '../../support/run/it-if.js';
 import { newTempFolder } from '../../support/run/temp-folder.js';
 import { buildRelease } from '../releases/build-release.js';
 import { lastRelease } from '../releases/read-surface.js';
+import { copyStoppedShop } from './backups.js';
 import { expectOpen } from './launched-shops.js';
 import { placeOrder } from './place-order.js';
-import { cliPath, isRunning, repository, TestShop, tristate } from './shop.js';
+import { cliPath, isRunning, TestShop, tristate } from './shop.js';
 import { Customer, plentifulProducts } from './shop-client.js';
 
 jest.setTimeout(600_000);
@@ -41,53 +42,10 @@ async function order({ url }) {
   return async (asked) => (await fetch(`${asked.url}/api/orders/${body.id}`, { headers })).ok;
 }
 
-function followManual(step, { stateFolder } = shop) {
-  const [, section] = readFileSync('docs/guide/upgrading.md', 'utf8').split('### Back up and restore');
-  const script = section
-    .match(/(?<=```sh\n)[^`]+/g)
-    [['back up', 'restore'].indexOf(step)].replace(/^state=.*/, `state=${stateFolder} backup=${backup}`)
-    .replaceAll('npx tristate', `node ${cliPath}`);
-  execFileSync('sh', ['-ec', script], { cwd: repository });
-}
-
-it('restores the backup of the manual after the shop has gone on, and after its folder was deleted', async () => {
-  const former = join(buildRelease(lastRelease), 'bootstrap/cli.mjs');
-  expect(await tristate(shop.upArguments, former)).toEqual(succeeds);
-  const hasFirst = await order(shop);
-  followManual('back up');
-  await shop.start();
-  const hasSecond = await order(shop);
-
-  followManual('restore');
-  expect(await tristate(shop.upArguments, former)).toEqual(succeeds);
-  expect([await hasFirst(shop), await hasSecond(shop)]).toEqual([true, false]);
-  const hasThird = await order(shop);
-
-  await down(shop);
-  rmSync(shop.stateFolder, { recursive: true });
-  followManual('restore');
-  await shop.start();
-  expect([await hasFirst(shop), await hasThird(shop)]).toEqual([true, false]);
-});
-
-it('restores the backup into another folder without touching the original', async () => {
-  await shop.start();
-  const hasFirst = await order(shop);
-  followManual('back up');
-  await shop.start();
-  const hasSecond = await order(shop);
-  await down(shop);
-
-  followManual('restore', other);
-  await Promise.all([other.start(), shop.start()]);
-  expect([await hasFirst(other), await hasSecond(other)]).toEqual([true, false]);
-  expect([await hasFirst(shop), await hasSecond(shop)]).toEqual([true, true]);
-});
-
 it('runs a copy of the backup beside the original, and deletes either without the other', async () => {
   await shop.start();
   const hasFirst = await order(shop);
-  followManual('back up');
+  await copyStoppedShop(shop, backup);
   await shop.start();
   copy(backup, other.stateFolder);
   await down(other, '--delete-data');

@@ -49,6 +49,7 @@ export interface UpOptions extends CommonOptions, ValuesOptions {
 }
 
 const defaultPort = 8080;
+const loopback = '127.0.0.1';
 
 export function addUp(program: Command): void {
   const command = program
@@ -84,7 +85,7 @@ export function addUp(program: Command): void {
       'IPv4 address of the web console. With another than loopback, for example 0.0.0.0, all devices in the network ' +
         'can order and watch, and operators send their codes without encryption',
       readAddress,
-      '127.0.0.1',
+      loopback,
     )
     .addOption(stateOption())
     .addOption(noUrlOption())
@@ -173,11 +174,15 @@ async function up(given: UpOptions): Promise<void> {
 }
 
 /** The options that a later `up` needs to run in the same way, besides stage, values and --state. */
-function describeRunOptions({ port, console: hasConsole, consolePort }: UpOptions): string {
+function describeRunOptions(options: UpOptions): string {
+  const { port, console: hasConsole, consolePort, listen, clockFaults, external } = options;
   return [
     port === defaultPort ? '' : ` --port ${port}`,
     consolePort === undefined ? '' : ` --console-port ${consolePort}`,
     hasConsole ? '' : ' --no-console',
+    listen === loopback ? '' : ` --listen ${listen}`,
+    clockFaults ? ' --clock-faults' : '',
+    external ? ' --external' : '',
     startedDetached ? ' --detach' : '',
   ].join('');
 }

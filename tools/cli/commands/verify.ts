@@ -1,16 +1,17 @@
 import type { Command } from 'commander';
 
 import { describeLosses } from '#client/cluster-notices.js';
-import type { ControlClient } from '#client/control-client.js';
+import type { ControlClient, Verdict } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
-import { findShop } from '../find-shop.js';
-import { addShopOptions, duration, printJson, type ShopOptions } from '../options.js';
+import { findShop, type FoundShop } from '../find-shop.js';
+import { addShopOptions, duration, printJson, type CommonOptions, type ShopOptions } from '../options.js';
 import { adviseRepair } from '../reports/advise-repair.js';
 import { listInvariants } from '#rendering/describe-verdict.js';
 import { tellIfSlow } from '../status-line.js';
 import { withState } from '../suggested-state.js';
 
 const firstStageWithCoordinator = 10;
+const defaultWaitSeconds = 15;
 /** A check that takes this much longer than `--wait` is announced. It may take 90 s longer before it fails. */
 const silentMs = 5_000;
 
@@ -28,14 +29,30 @@ export function addVerify(program: Command): void {
         '--wait <seconds>',
         'time for transactions in flight to end, before a difference is a violation',
         duration(0, 60, 's'),
-        15,
+        defaultWaitSeconds,
       ),
   ).action(verify);
 }
 
 async function verify(options: VerifyOptions): Promise<void> {
-  const { control } = await findShop(options);
-  const waitMs = Math.round(options.wait * 1_000);
+  const { result, lines } = await checkShop(await findShop(options), options, options.wait);
+  if (options.json) printJson(result);
+  else process.stdout.write(`${lines.join('\n')}\n`);
+  process.exitCode = result.ok ? 0 : 1;
+}
+
+export interface Verification {
+  readonly result: Verdict & { readonly lossyFailovers: unknown };
+  /** For a person; empty with `--json`. */
+  readonly lines: readonly string[];
+}
+
+export async function checkShop(
+  { control }: FoundShop,
+  options: CommonOptions,
+  waitSeconds = defaultWaitSeconds,
+): Promise<Verification> {
+  const waitMs = Math.round(waitSeconds * 1_000);
   const clusters = control.database.pollAll();
   const report = await tellIfSlow(
     control.invariants(waitMs),
@@ -45,17 +62,15 @@ async function verify(options: VerifyOptions): Promise<void> {
   // A lost order takes its debit and its stock with it, so the books balance, and only the failover knows of the loss.
   const found = await clusters;
   const lossyFailovers = found?.flatMap((cluster) => cluster.lossyFailovers ?? []) ?? null;
-  if (options.json) printJson({ ...report, lossyFailovers });
-  else {
-    const advice = report.ok ? [] : await adviseRepair(report, control, await hasCoordinator(control));
-    const losses = found
-      ? describeLosses(found)
-      : ['Not checked for failovers with losses: the database failover does not respond.'];
-    const notices = losses.map((loss) => `! ${loss}`);
-    const hints = advice.map((line) => withState(line, options));
-    process.stdout.write(`${[...listInvariants(report), ...notices, ...hints].join('\n')}\n`);
-  }
-  process.exitCode = report.ok ? 0 : 1;
+  const result = { ...report, lossyFailovers };
+  if (options.json) return { result, lines: [] };
+  const advice = report.ok ? [] : await adviseRepair(report, control, await hasCoordinator(control));
+  const losses = found
+    ? describeLosses(found)
+    : ['Not checked for failovers with losses: the database failover does not respond.'];
+  const notices = losses.map((loss) => `! ${loss}`);
+  const hints = advice.map((line) => withState(line, options));
+  return { result, lines: [...listInvariants(report), ...notices, ...hints] };
 }
 
 /**

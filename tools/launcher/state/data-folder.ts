@@ -12,6 +12,7 @@ import { deleteFolderGuarded } from './deletion/guard.js';
 import { unfinishedEnding } from './deletion/inspect-folder.js';
 import { explainOtherMajor } from './other-major.js';
 import { machineFolder, ownerFile, readOwner, recordOwner } from './outside-data.js';
+import { replacementOf } from './replace-data.js';
 import { readIdentity, updateIdentity } from './state-files.js';
 import {
   dataFolderOf,
@@ -33,12 +34,25 @@ export interface DataFolders {
  * @throws Failure if the state folder has been parted from its data
  */
 export function prepareDataFolders(state: StateFolder, user: SystemUser | undefined): DataFolders {
+  refuseIncompleteData(state);
+  const dataFolder = makeDataFolder(state, user);
+  return { user, dataFolder, postgres: choosePostgres(dataFolder, user) };
+}
+
+/** @throws Failure if the databases are elsewhere, or if a restore has replaced only a part of them */
+export function refuseIncompleteData(state: StateFolder): void {
   const missing = findMissingData(state);
   if (missing !== undefined) throw new Failure(`${missing.problem}\n${missing.advice}\n  ${missing.command}`);
+  if (existsSync(replacementOf(state)))
+    throw new Failure(`A restore into ${state.path} was interrupted. Run \`npx tristate restore\` again.`);
+}
+
+/** Returns the data folder, which PostgreSQL's user can access, and records this state folder as its owner. */
+export function makeDataFolder(state: StateFolder, user: SystemUser | undefined): string {
   const dataFolder = user === undefined ? dataFolderOf(state) : reachableDataFolder(state, user);
   mkdirSync(dataFolder, { recursive: true, mode: 0o700 });
   recordStart(state, dataFolder);
-  return { user, dataFolder, postgres: choosePostgres(dataFolder, user) };
+  return dataFolder;
 }
 
 interface MissingData {
@@ -64,7 +78,7 @@ export function findMissingData(state: StateFolder): MissingData | undefined {
     };
   return {
     problem: `${state.path} is a copy of a state folder, without the databases. They are in ${outside}, and belong to the original, which last started in ${owner.stateFolder}.`,
-    advice: `docs/guide/upgrading.md shows how to make a complete copy. If the original is gone for good, delete ${join(outside, ownerFile)}, and this folder takes the databases over. To delete only this copy:`,
+    advice: `For a complete copy, run \`backup\` on the original, and \`restore\` here. If the original is gone for good, delete ${join(outside, ownerFile)}, and this folder takes the databases over. To delete only this copy:`,
     command,
   };
 }

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import type { TestCustomer } from '../../support/customer/test-customer.js';
+import { interruptCommand } from '../../support/interrupt-command.js';
+import { chartFolder } from '../../system/chart/tools.js';
+import { skippedOnForeignNodes, type Target } from './check.js';
+import { kubectl, linesOf, run } from './commands.js';
+import { DeployedShop, shop } from './deployed-shop.js';
+import { backUp, backupFile, moveCommand, restoreBackup, restoreCommand } from './guide-commands.js';
+import { deleteCluster } from './local-cluster.js';
+import { openCustomer } from './order-during.js';
+import { allReady } from './pods.js';
+import { findUrl, installRelease, uninstall } from './release.js';
+
+export async function withBackupFolder<Result>(work: () => Promise<Result>): Promise<Result> {
+  mkdirSync(path.dirname(backupFile), { recursive: true, mode: 0o700 });
+  return work().finally(() => rmSync(path.dirname(backupFile), { recursive: true }));
+}
+
+/** Backs up while the customer orders. @returns a check that a shop has each order that was confirmed before the backup */
+async function backUpUnderOrders(
+  customer: TestCustomer,
+  inNamespace?: string,
+): Promise<() => Promise<string>> {
+  let before = customer.confirmed;
+  await customer.during(
+    () => {
+      before = customer.confirmed;
+      return backUp(inNamespace);
+    },
+    { pauseMs: 100, confirmations: 20 },
+  );
+  return async () => {
+    for (const { connection } of customer.accounts)
+      assert.ok(await connection.logIn(), 'the account is lost');
+    for (const { payer, id } of before) {
+      const { body } = await payer.connection.insist({ path: `/api/orders/${id}` });
+      assert.equal((body as { status?: string }).status, 'CONFIRMED');
+    }
+    return `${before.length} orders from before the backup are back`;
+  };
+}
+
+export function restoreInNewCluster(target: Target): Promise<string> {
+  const { tool } = target;
+  if (tool === undefined) return Promise.resolve(skippedOnForeignNodes);
+  return withBackupFolder(() =>
+    DeployedShop.use(target, async (deployed) => {
+      await deployed.deploy();
+      let url = await findUrl(shop);
+      const customer = await openCustomer(() => url, { usesSession: false });
+      const requireOrders = await backUpUnderOrders(customer, shop);
+      await deleteCluster(tool);
+      await deployed.deploy();
+      url = await findUrl(shop);
+      assert.match(await restoreBackup(shop), /All invariants hold/);
+      assert.equal((await customer.order()).status, 'CONFIRMED');
+      return requireOrders();
+    }),
+  );
+}
+
+/** The restore is killed while all servers wait, and then runs again, while another customer tries to buy. */
+export function restoreAfterKill(...options: string[]): Promise<string> {
+  return withBackupFolder(async () => {
+    await uninstall();
+    await installRelease(chartFolder, ...options);
+    const url = await findUrl();
+    const buyer = await openCustomer(url, { usesSession: false });
+    const requireOrders = await backUpUnderOrders(await openCustomer(url, { usesSession: false }));
+    await buyer.during(
+      async () => {
+        await interruptCommand(restoreCommand(), '✓ stop the servers');
+        assert.match(await restoreBackup(), /All invariants hold/);
+      },
+      { pauseMs: 1_000 },
+    );
+    return requireOrders();
+  });
+}
+
+/** The move is killed after each of its risky steps, and is repeated after its end. */
+export function moveDespiteKills(...options: string[]): Promise<string> {
+  return withBackupFolder(async () => {
+    await uninstall();
+    await installRelease(chartFolder, '--set', 'persistence.enabled=false', ...options);
+    const customer = await openCustomer(await findUrl());
+    const move = (...more: string[]): Promise<string> => run(process.execPath, ...moveCommand(), ...more);
+    await customer.during(
+      () => assert.rejects(move('--set', 'persistence.storageClass=missing'), /no storage class missing/),
+      { pauseMs: 250 },
+    );
+    for (const step of ['stop the services', 'delete the servers', 'helm upgrade', 'replace the data'])
+      await interruptCommand(moveCommand(), `✓ ${step}`);
+    assert.match(await move(), /now has volumes[^]*All invariants hold/);
+    await customer.during(async () => assert.match(await move(), /has volumes already/), { pauseMs: 250 });
+    await allReady();
+    await customer.requireCorrectBooks();
+    const claims = linesOf(await kubectl('get', 'persistentvolumeclaims', '--output', 'name'));
+    return `${customer.confirmed.length} orders on ${claims.length} volumes`;
+  });
+}

@@ -1,0 +1,134 @@
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdirSync, readdirSync, statfsSync, writeFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { atomicProtocols, richAccounts } from '../../../support/customer/plan.js';
+import { TestCustomer } from '../../../support/customer/test-customer.js';
+import { itIf } from '../../../support/run/it-if.js';
+import { newTempFolder } from '../../../support/run/temp-folder.js';
+import { backUp, backupArguments, interruptAt, restore, restoreArguments } from '../backups.js';
+import { patient, TestShop, tristate } from '../shop.js';
+
+jest.setTimeout(900_000);
+
+const separate = 'postgres.layout=separate';
+let shop, file;
+
+beforeEach(() => void (file = join(newTempFolder(), 'shop.backup')));
+afterEach(() => shop.remove());
+
+async function start(stage, settings = [], ...options) {
+  shop = await TestShop.create(stage, { settings: [...(stage < 5 ? [] : patient), ...settings] });
+  expect(await tristate([...shop.upArguments, ...options])).toMatchObject({ exitCode: 0 });
+}
+
+const statusesOf = (deals) =>
+  Promise.all(
+    deals.map(
+      async ({ payer, id }) => (await payer.connection.insist({ path: `/api/orders/${id}` })).body.status,
+    ),
+  );
+
+it.each([
+  ['stage 3', 3, []],
+  ['stage 7', 7, []],
+  ['stage 8', 8, []],
+  ['stage 9', 9, []],
+  ['stage 9, separate', 9, [separate]],
+  ['stage 10', 10, []],
+  ['stage 10, separate, with an added service', 10, [separate], '--values', 'examples/shipping/values.yaml'],
+])('backs up under orders, and restores into a new shop: %s', async (_, stage, settings, ...options) => {
+  await start(stage, settings, ...options);
+  const protocols = stage === 10 ? atomicProtocols.filter((name) => name !== '3pc') : [undefined];
+  const customer = await TestCustomer.open(shop.url, { balances: richAccounts(6), protocols });
+  await customer.order();
+  let before;
+  await customer.during(async () => {
+    before = customer.confirmed;
+    const { pausedMs } = await backUp(shop, file);
+    expect(pausedMs > 0).toBe(stage === 8 || stage === 9 || settings.includes(separate));
+  });
+  expect(customer.internalErrors).toEqual([]);
+  await customer.requireCorrectBooks();
+  await shop.remove();
+
+  const { orders, verify } = await restore(shop, file);
+  expect(verify).toMatchObject({ ok: true, lossyFailovers: [] });
+  expect(orders).toBeGreaterThan(before.length);
+  expect(await statusesOf(before)).toEqual(before.map(() => 'CONFIRMED'));
+  expect((await tristate(['order', '--state', shop.stateFolder])).stdout).toContain('CONFIRMED');
+});
+
+it('restores after failovers while customers buy, also after kills, and survives the next failover', async () => {
+  await start(10);
+  const state = ['--state', shop.stateFolder];
+  const failOver = async () =>
+    expect(await tristate(['database', 'failover', ...state])).toMatchObject({ exitCode: 0 });
+  const early = await TestCustomer.open(shop.url, { checksStock: false });
+  await early.order();
+  await failOver();
+  await early.order();
+  const late = await TestCustomer.open(shop.url, { checksStock: false, balances: richAccounts(3) });
+  await backUp(shop, file);
+  await late.during(
+    async () => {
+      for (const [text, signal] of [
+        ['✓ check', 'SIGINT'],
+        ['✓ unpack', 'SIGKILL'],
+        ['✓ stop the shop', 'SIGKILL'],
+        ['✓ replace the data', 'SIGKILL'],
+        ['✓ PostgreSQL', 'SIGINT'],
+      ])
+        await interruptAt(restoreArguments(shop, file, '--yes'), text, signal);
+      expect(await restore(shop, file)).toMatchObject({
+        orders: 2,
+        verify: { ok: true, lossyFailovers: [] },
+      });
+    },
+    { pauseMs: 100, retries: false },
+  );
+  await failOver();
+  expect((await early.order()).status).toBe('CONFIRMED');
+  await early.requireCorrectBooks();
+  expect((await shop.verify()).ok).toBe(true);
+});
+
+it('refuses the backup of another stage while the shop runs, and starts a stopped shop at that stage', async () => {
+  await start(1);
+  await backUp(shop, file);
+  const state = ['--state', shop.stateFolder];
+  expect(await tristate(['evolve', '--to', '2', ...state])).toMatchObject({ exitCode: 0 });
+  expect((await tristate(restoreArguments(shop, file, '--yes'))).stderr).toContain(
+    'is from stage 1, and the shop runs at stage 2',
+  );
+  await tristate(['down', ...state]);
+  await restore(shop, file);
+  expect((await shop.status()).stage).toBe(1);
+});
+
+itIf(process.getuid() === 0 && process.platform === 'linux')(
+  'names a full disk, and loses nothing',
+  async () => {
+    await start(1);
+    const disk = join(newTempFolder(), 'disk');
+    mkdirSync(disk);
+    chmodSync(dirname(disk), 0o755);
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=40m,mode=755', 'tmpfs', disk]);
+    try {
+      const onDisk = join(disk, 'shop.backup');
+      await backUp(shop, onDisk);
+      const refused = await tristate(restoreArguments({ stateFolder: join(disk, 'new') }, onDisk));
+      expect(refused.stderr).toMatch(/the restore needs \d+ MiB/);
+      await tristate(['down', '--state', join(disk, 'new'), '--delete-data']);
+      rmSync(join(disk, 'new'), { recursive: true, force: true });
+
+      const { bavail, bsize } = statfsSync(disk);
+      writeFileSync(join(disk, 'filler'), Buffer.alloc(bavail * bsize - 2 ** 20));
+      expect((await tristate(backupArguments(shop, onDisk))).stderr).toContain('the disk is full');
+      expect(readdirSync(disk).sort()).toEqual(['filler', 'shop.backup']);
+      expect((await restore(shop, onDisk)).verify.ok).toBe(true);
+    } finally {
+      execFileSync('umount', [disk]);
+    }
+  },
+);

@@ -1,0 +1,129 @@
+import { z } from 'zod';
+
+import { Failure } from '#client/failure.js';
+import { ownDatabaseRefusal } from '../backup.js';
+import { needsNoGate } from '../pause-orders.js';
+import { Shell } from '../shell.js';
+import { byName, describeServer, type ContainerShop } from './container-shop.js';
+
+const inspectedSchema = z.object({
+  Id: z.string(),
+  State: z.object({ Running: z.boolean() }),
+  Config: z.object({
+    Env: z.array(z.string()).nullable(),
+    Entrypoint: z.array(z.string()).nullable(),
+    Labels: z.record(z.string(), z.string()),
+  }),
+  NetworkSettings: z.object({
+    Ports: z.record(z.string(), z.array(z.object({ HostPort: z.string() })).nullable()).nullable(),
+  }),
+});
+
+interface Container {
+  readonly id: string;
+  readonly project: string;
+  /** The name of its service in the compose file. */
+  readonly name: string;
+  readonly isRunning: boolean;
+  readonly variable: (name: string) => string | undefined;
+  readonly entrypoint: readonly string[];
+  readonly publishedPort: string | undefined;
+  readonly shell: Shell;
+}
+
+export interface ComposeShop extends ContainerShop {
+  /** Returns the address of the running shop, and its admin token. */
+  readonly findAccess: () => Promise<{ url: string; adminToken: string }>;
+}
+
+const docker = new Shell({ name: 'docker', prefix: ['docker'] });
+const startAdvice = 'Start the shop with `docker compose up --detach`.';
+const isService = ({ variable }: Container): boolean => variable('TRISTATE_STAGE') !== undefined;
+
+/** Asks the engine, so that the command works from any folder, and with any version of Compose. */
+async function listContainers(): Promise<Container[]> {
+  const ids = await docker.run([
+    'ps',
+    '--all',
+    '--quiet',
+    '--filter',
+    'label=com.docker.compose.oneoff=False',
+  ]);
+  if (ids === '') return [];
+  const inspected = z
+    .array(inspectedSchema)
+    .parse(JSON.parse(await docker.run(['inspect', ...ids.split('\n')])));
+  return inspected.map(({ Id: id, State, Config, NetworkSettings }) => {
+    const name = Config.Labels['com.docker.compose.service'] ?? '';
+    return {
+      id,
+      project: Config.Labels['com.docker.compose.project'] ?? '',
+      name,
+      isRunning: State.Running,
+      variable: (wanted) => Config.Env?.find((one) => one.startsWith(`${wanted}=`))?.slice(wanted.length + 1),
+      entrypoint: Config.Entrypoint ?? [],
+      publishedPort: NetworkSettings.Ports?.['8080/tcp']?.[0]?.HostPort,
+      shell: new Shell({ name, prefix: ['docker', 'exec', '--interactive', id] }),
+    };
+  });
+}
+
+function chooseProject(all: readonly Container[], asked: string | undefined): string {
+  const projects = [...new Set(all.filter(isService).map(({ project }) => project))];
+  const chosen = asked ?? (projects.length === 1 ? projects[0] : undefined);
+  if (chosen !== undefined && projects.includes(chosen)) return chosen;
+  if (projects.length === 0) throw new Failure(`No shop runs under Compose. ${startAdvice}`);
+  throw new Failure(`Choose the shop's project with --project: ${projects.join(', ')}.`);
+}
+
+/** @param asked the name of Compose's project; by default the only project with a shop */
+export async function findComposeShop(asked: string | undefined): Promise<ComposeShop> {
+  const all = await listContainers();
+  const project = chooseProject(all, asked);
+  const own = all.filter((one) => one.project === project);
+  const services = own.filter(isService);
+  const servers = own.filter(({ variable }) => variable('MEMBER') !== undefined);
+  const running = servers.find(({ isRunning }) => isRunning);
+  if (servers.length === 0) throw ownDatabaseRefusal();
+  if (running === undefined) throw new Failure(`The servers of ${project} are stopped. ${startAdvice}`);
+  const readToken = (): Promise<string> => running.shell.run(['cat', '/run/tristate/secrets/admin-token']);
+  const restart = async (containers: readonly Container[]): Promise<void> => {
+    if (containers.length > 0) await docker.run(['restart', '-t', '1', ...containers.map(({ id }) => id)]);
+  };
+  return {
+    place: 'compose',
+    stage: Number(services[0]?.variable('TRISTATE_STAGE')),
+    servers: servers
+      .map(({ id, shell, variable, entrypoint }) =>
+        describeServer({
+          name: variable('MEMBER') ?? '',
+          shell,
+          folder: variable('PGDATA') ?? '',
+          script: entrypoint.at(-1) ?? '',
+          restart: () => docker.run(['restart', id]),
+        }),
+      )
+      .sort(byName),
+    findGates: async () => ({
+      adminToken: await readToken(),
+      all: services
+        .filter(({ isRunning, variable }) => isRunning && !needsNoGate(variable('TRISTATE_SERVICE') ?? ''))
+        .map(({ name, shell }) => ({ name, shell, address: `${name}:8080` })),
+    }),
+    restartServices: async () => {
+      await restart(own.filter(({ name }) => name === 'redis'));
+      await restart(
+        services.filter(
+          ({ isRunning, variable }) => !isRunning || variable('TRISTATE_SERVICE') !== 'database-failover',
+        ),
+      );
+    },
+    findAccess: async () => {
+      const port = (await listContainers()).find(
+        (one) => one.project === project && one.publishedPort && (one.name === 'nginx' || isService(one)),
+      )?.publishedPort;
+      if (port === undefined) throw new Failure(`The front door of ${project} does not run. ${startAdvice}`);
+      return { url: `http://127.0.0.1:${port}`, adminToken: await readToken() };
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/**
+ * While the file `restoring` is on its volume, postgres-server.sh starts no server, also after a restart of its container.
+ * So a restore that is killed leaves a closed shop, and never a shop that sells from a mix of old and restored data.
+ */
+import { Failure } from '#client/failure.js';
+import { waitFor } from '#client/wait-for.js';
+import { bash } from '../shell.js';
+import type { ContainerServer } from './container-shop.js';
+
+/** Kubernetes delays the restart of a container by up to five minutes. */
+export const patience = { timeoutMs: 420_000, intervalMs: 500 };
+
+const succeeds = (work: Promise<unknown>): Promise<boolean> =>
+  work.then(
+    () => true,
+    () => false,
+  );
+
+export async function requireHoldable(servers: readonly ContainerServer[]): Promise<void> {
+  const answers = await Promise.all(
+    servers.map(({ shell, script }) => shell.run(bash('grep -c volume/restoring "$1" || true', script))),
+  );
+  if (answers.includes('0'))
+    throw new Failure(
+      'The servers have the script of an earlier version. Upgrade the shop first. In Kubernetes, the new script reaches the pods within two minutes.',
+    );
+}
+
+/** Returns when the server has stopped. The script has the lock whenever it is past its wait for a restore. */
+export async function hold({ name, shell, volume, restart }: ContainerServer): Promise<void> {
+  const look = bash('touch "$1/restoring"; sync "$1"; flock -n "$1/lock" echo held || echo running', volume);
+  let isRestarted = false;
+  const isHeld = async (): Promise<boolean> => {
+    const state = await shell.run(look).catch(() => 'restarting');
+    if (state === 'running' && !isRestarted) isRestarted = await succeeds(restart());
+    return state === 'held';
+  };
+  if (!(await waitFor(isHeld, patience))) throw new Failure(`${name} does not stop.`);
+}
+
+export async function isHeld({ shell, volume }: ContainerServer): Promise<boolean> {
+  return (await shell.run(bash('[ ! -e "$1/restoring" ] || echo held', volume))) === 'held';
+}
+
+export async function release({ name, shell, volume }: ContainerServer): Promise<void> {
+  const remove = (): Promise<boolean> => succeeds(shell.run(['rm', '-f', `${volume}/restoring`]));
+  if (!(await waitFor(remove, patience))) throw new Failure(`The container of ${name} does not run.`);
+}

@@ -1,0 +1,94 @@
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+
+import { Failure } from '#client/failure.js';
+import { clusterOfMember } from '#contract/database/cluster-names.js';
+import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
+import { refuseIncompleteData } from '#launcher/state/data-folder.js';
+import { readDataFiles } from '#launcher/state/replace-data.js';
+import { findLiveRun, readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
+import { dataFolderOf, findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
+import { mebibytes } from '../backup.js';
+import { copyClusters } from '../copy-clusters.js';
+import { needsNoGate, type Gates } from '../pause-orders.js';
+import type { BackupSource } from '../write-backup.js';
+import { archiveOfStopped } from './backup-folder.js';
+import {
+  findRunningServer,
+  listClusters,
+  ownShell,
+  refuseOwnDatabase,
+  type StoredCluster,
+} from './servers.js';
+import { readUpWords, stageOf } from './up-words.js';
+
+/** The shop of a state folder, running or stopped, with the data of all its stages. */
+export function findMachineSource(path: string): BackupSource {
+  const state = findStateFolder(path);
+  if (state === undefined) throw new Failure(`No shop has run in ${path}. Name its folder with --state.`);
+  refuseIncompleteData(state);
+  const run = readRunRecord(state);
+  refuseOwnDatabase(run);
+  const stored = listClusters(state, dataFolderOf(state));
+  const [first] = stored;
+  if (first === undefined)
+    throw new Failure(
+      `${path} has no databases. For a PostgreSQL of your own, use the tools of its provider.`,
+    );
+  const found = stored.map((cluster) => ({ ...cluster, primary: findRunningServer(state, cluster) }));
+  const running = found.flatMap(({ name, primary }) => (primary ? { name, primary } : []));
+  const stopped = found.filter(({ primary }) => primary === undefined);
+  refuseUnsteady(state, stopped);
+  const files = readDataFiles(state, dataFolderOf(state));
+  const stage = stageOf(readUpWords(files));
+  return {
+    facts: { place: 'machine', stage, postgresMajor: first.major, files },
+    copy: async (writer, progress) => {
+      const before = stopped.map(readControlFile);
+      for (const cluster of stopped)
+        await progress.step(`copy ${basename(cluster.folder)}, which is stopped`, (report) =>
+          writer.add(cluster.name, archiveOfStopped(cluster)(), () => report(mebibytes(writer.bytes))),
+        );
+      const findGates = (): Promise<Gates> => Promise.resolve(gatesOf(state, run));
+      const pausedMs =
+        running.length === 0
+          ? 0
+          : await copyClusters(writer, { stage, clusters: running, findGates }, progress);
+      refuseUnsteady(state, stopped);
+      const isUnchanged =
+        stopped.every((cluster, index) => readControlFile(cluster) === before[index]) &&
+        JSON.stringify(listClusters(state, dataFolderOf(state))) === JSON.stringify(stored) &&
+        JSON.stringify(readDataFiles(state, dataFolderOf(state))) === JSON.stringify(files);
+      if (!isUnchanged)
+        throw new Failure('The shop has started, evolved or failed over meanwhile. Try again.');
+      return pausedMs;
+    },
+  };
+}
+
+/** PostgreSQL changes this file at each start. */
+function readControlFile({ folder }: StoredCluster): string {
+  return readFileSync(join(folder, 'global/pg_control'), 'hex');
+}
+
+/** A running shop may leave only the clusters of its other stages stopped. */
+function refuseUnsteady(state: StateFolder, stopped: readonly StoredCluster[]): void {
+  const run = findLiveRun(state);
+  if (run === undefined || run.phase === 'stopped') return;
+  if (run.phase !== 'ready') throw new Failure(`The shop is ${run.phase}. Try again in a moment.`);
+  if (readEvolveRecord(state).run !== undefined)
+    throw new Failure('`evolve` is moving the data. Try again when it has ended.');
+  const servers = run.acts?.targets.filter(({ kind }) => kind === 'postgres') ?? [];
+  const down = stopped.find((cluster) => servers.some(({ name }) => clusterOfMember(name) === cluster.name));
+  if (down !== undefined)
+    throw new Failure(
+      `The primary ${basename(down.folder)} is down. Try again when \`status\` shows a primary.`,
+    );
+}
+
+function gatesOf(state: StateFolder, run: RunRecord | undefined): Gates {
+  const all = (run?.acts?.targets ?? [])
+    .filter(({ kind, service }) => kind === 'service' && !needsNoGate(service))
+    .map(({ name, port }) => ({ name, shell: ownShell(name), address: `127.0.0.1:${port}` }));
+  return { all, adminToken: readFileSync(state.adminTokenPath, 'utf8').trim() };
+}

@@ -9,7 +9,7 @@ import type { PlannedMember } from '../plan/plan.js';
 import type { StateFolder } from '../state/state-folder.js';
 import type { ProcessPlan, StartReason } from '../supervisor/process-supervisor.js';
 import { cloneReplica, writeReplicaSettings } from './clone-replica.js';
-import { decideStart, mustBeReplaced } from './decide-start.js';
+import { decideStart, mustBeReplaced } from '#protocols/failover/decide-start.js';
 import { asSuperuser, isWritable } from './roles.js';
 import { planServer, type ServerSettings } from './server.js';
 import { inspectFolder, serverFolder } from './server-folder.js';

@@ -1,7 +1,7 @@
 import type { ClusterRecord } from '#database/postgres/cluster-record.js';
 
-import type { StartReason } from '../supervisor/process-supervisor.js';
-import type { FolderState } from './server-folder.js';
+import type { StartReason } from '#launcher/supervisor/process-supervisor.js';
+import type { FolderState } from '#launcher/postgres/server-folder.js';
 
 /** Maximum wait for a promotion before a crashed primary restarts as the primary. */
 export const holdBackMs = 10_000;

@@ -10,7 +10,7 @@ import {
   quickDeathsBeforeClone,
   type Situation,
 } from './decide-start.js';
-import type { FolderState } from './server-folder.js';
+import type { FolderState } from '#launcher/postgres/server-folder.js';
 
 const record: ClusterRecord = {
   epoch: 3,

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Problem } from '#contract/errors/problem.js';
 import { outsideOfRequests } from '#service-kit/logging/correlation.js';
 import {
   formatEntry,
@@ -172,17 +173,17 @@ export class CacheLoader<Value> {
   }
 
   private async loadAndStore(leased: Leased, request: FetchRequest): Promise<Fetched<Value>> {
-    const { id, background } = request;
+    const { id } = request;
     const loadedAtMs = this.parts.now();
     const { moment } = this.fallback;
-    const floors = this.floorsOf(leased);
     this.fallback.saw(leased.generation);
-    // After a write, a replica may lag. Its value could not be stored.
-    const written = floors.key !== startPositionKey;
-    let loaded = await this.loadOrRelease(leased, request, background || written);
-    const isCurrent = (): boolean => Object.values(floors).every((floor) => covers(loaded.atLeast, floor));
-    if (this.parts.protections().versions && !background && !written && !isCurrent()) {
-      loaded = await this.loadOrRelease(leased, request, true);
+    const { loaded, mayBeStored } = await this.loadToStore(leased, request).catch((error: unknown) => {
+      void this.entries.release(id, leased.token);
+      throw error;
+    });
+    if (!mayBeStored) {
+      await this.entries.release(id, leased.token);
+      return { ...loaded, loadedAtMs, how: 'loaded' };
     }
     const entry = this.entryOf(loaded, loadedAtMs);
     this.fallback.remember(id, entry, moment);
@@ -190,16 +191,27 @@ export class CacheLoader<Value> {
     return { ...loaded, loadedAtMs, how: 'loaded' };
   }
 
-  private async loadOrRelease(
+  /**
+   * A value from a lagging replica could not be stored, so this reads the primary after a write. Without a primary, the
+   * reader gets what its consistency level allows.
+   */
+  private async loadToStore(
     leased: Leased,
     request: FetchRequest,
-    latest: boolean,
-  ): Promise<LoadedValue<Value>> {
+  ): Promise<{ loaded: LoadedValue<Value>; mayBeStored: boolean }> {
+    if (request.background) return { loaded: await this.load(request, true), mayBeStored: true };
+    const floors = this.floorsOf(leased);
+    const isCurrent = ({ atLeast }: LoadedValue<Value>): boolean =>
+      Object.values(floors).every((floor) => covers(atLeast, floor));
+    const first = floors.key === startPositionKey ? await this.load(request, false) : undefined;
+    if (first !== undefined && (isCurrent(first) || !this.parts.protections().versions))
+      return { loaded: first, mayBeStored: true };
     try {
-      return await this.load(request, latest);
+      return { loaded: await this.load(request, true), mayBeStored: true };
     } catch (error) {
-      void this.entries.release(request.id, leased.token);
-      throw error;
+      if (error instanceof Problem && error.code === 'overloaded') throw error;
+      const loaded = first ?? (await this.load(request, false));
+      return { loaded, mayBeStored: isCurrent(loaded) };
     }
   }
 

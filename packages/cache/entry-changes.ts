@@ -23,9 +23,9 @@ export interface Confirmation {
  * passes these messages on only as a subscriber of the protocol RESP2.
  */
 export class EntryChanges {
-  /** Differs for each connection, since changes between two connections are lost. Undefined without a connection. */
+  /** Differs after each gap in the reports, such as that between two connections. Undefined without a connection. */
   subscription: number | undefined;
-  private connections = 0;
+  private subscriptions = 0;
   private listener: Redis | undefined;
   private triedAtMs = -Infinity;
   private readonly markerPrefix: string;
@@ -91,7 +91,7 @@ export class EntryChanges {
         ...prefixes,
       );
       await listener.subscribe(channel);
-      if (this.listener === listener) this.subscription = this.connections += 1;
+      if (this.listener === listener) this.subscription = this.subscriptions += 1;
     } catch (error) {
       this.logger.debug({ err: error }, 'Redis does not report changes; reads look their entries up');
       this.unsubscribe();
@@ -104,9 +104,14 @@ export class EntryChanges {
     this.awaited?.end(false);
   }
 
-  /** @param changed null after FLUSHALL, which also deletes the generation */
+  /** @param changed null if any key may have changed: after FLUSHALL, or after Redis has copied another server's data */
   private report(changed: readonly Buffer[] | null): void {
-    const keys = changed?.map(String) ?? [];
+    if (changed === null) {
+      if (this.subscription !== undefined) this.subscription = this.subscriptions += 1;
+      this.awaited?.end(false);
+      return;
+    }
+    const keys = changed.map(String);
     const { entryPrefix } = this.entries;
     this.onChange(
       keys.filter((key) => key.startsWith(entryPrefix)).map((key) => key.slice(entryPrefix.length)),

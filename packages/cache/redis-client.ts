@@ -24,16 +24,20 @@ export function newScriptedRedis(
 ): ScriptedRedis {
   const { passwordFile, caFile, sentinels = [] } = config;
   const url = new URL(config.url);
+  const login = { username: decodeURIComponent(url.username), password: decodeURIComponent(url.password) };
+  // ioredis prefers the login of a URL to its options, even if that login has no password.
+  url.username = url.password = '';
   const readPassword = (): string =>
-    passwordFile === undefined ? decodeURIComponent(url.password) : readFileSync(passwordFile, 'utf8').trim();
+    passwordFile === undefined ? login.password : readFileSync(passwordFile, 'utf8').trim();
   const isEncrypted = caFile !== undefined || url.protocol === 'rediss:';
   const tls = isEncrypted ? { ...(caFile !== undefined && { ca: readFileSync(caFile, 'utf8') }) } : undefined;
   const prepareRetry = (attempt: number): number => {
     if (passwordFile !== undefined) redis.options.password = redis.options.sentinelPassword = readPassword();
     return Math.min(maxReconnectMs, 50 * 2 ** Math.min(attempt, 10));
   };
-  const redis: Redis = new Redis(config.url, {
+  const redis: Redis = new Redis(url.href, {
     commandTimeout,
+    username: login.username,
     password: readPassword(),
     sentinelPassword: readPassword(),
     ...(sentinels.length > 0

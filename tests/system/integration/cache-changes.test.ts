@@ -1,6 +1,11 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { Redis } from 'ioredis';
 import { Cache } from '#cache/cache.js';
+import type { RedisConfig } from '#service-kit/config/process-config.js';
+import { newTempFolder } from '../../support/run/temp-folder.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {
   anything,
@@ -9,6 +14,7 @@ import {
   type PricedProduct,
   type ProcessForTest,
 } from './cache-for-test.js';
+import { newRedisForTest } from './redis-for-test.js';
 import { useCaches } from './use-caches.js';
 
 const sharedForMs = 100;
@@ -20,14 +26,17 @@ describe('a value that a process serves without asking Redis', () => {
   /** The reader's clock stands still unless the test moves it. */
   let nowMs: number;
 
+  function newReader(redis: RedisConfig): Promise<ProcessForTest<PricedProduct>> {
+    const lasting = { ...options, ttlMs: 3_600_000, sharedForMs };
+    return newCachingProcess(
+      redis,
+      (parts) => new Cache({ ...parts, now: () => nowMs }, lasting, caches().source),
+    );
+  }
+
   beforeEach(async () => {
     nowMs = Date.now();
-    const { redis, source } = caches();
-    const lasting = { ...options, ttlMs: 3_600_000, sharedForMs };
-    reader = await newCachingProcess(
-      redis.url,
-      (parts) => new Cache({ ...parts, now: () => nowMs }, lasting, source),
-    );
+    reader = await newReader({ url: caches().redis.url });
   });
   afterEach(async () => {
     reader.close();
@@ -73,6 +82,42 @@ describe('a value that a process serves without asking Redis', () => {
     caches().source.write('MUG', 1_200);
     await change();
     expect(await priceServedLater()).toBeUndefined();
+  });
+
+  it('ends when Redis copies the data of another server, which has the same generation', async () => {
+    await untilKept();
+    const other = await newRedisForTest();
+    const [first, second] = [caches().direct, new Redis(other.url)];
+    const copy = async (from: Redis, to: Redis): Promise<void> => {
+      await from.config('SET', 'repl-diskless-sync-delay', 0);
+      await to.replicaof('127.0.0.1', from.options.port!);
+      const isLinked = async () => (await to.info('replication')).includes('link_status:up') || undefined;
+      await waitUntil('the copy', deadlineMs, isLinked);
+      await to.replicaof('NO', 'ONE');
+    };
+    try {
+      await copy(first, second);
+      await second.del('product:MUG');
+      // The servers now have different histories, which only a full copy can join.
+      await first.set('diverged', 'yes');
+      await copy(second, first);
+      expect(await priceServedLater()).toBeUndefined();
+      expect(await untilKept()).toBe(990);
+    } finally {
+      second.disconnect();
+      await other.remove();
+    }
+  });
+
+  it('lasts for a user whose name is in the URL, and whose password is in a file', async () => {
+    await caches().direct.call('ACL', 'SETUSER', 'shop@example', 'on', '>of-shop', '~*', '&*', '+@all');
+    const passwordFile = path.join(newTempFolder('tristate-redis-'), 'password');
+    writeFileSync(passwordFile, 'of-shop\n');
+    reader.close();
+    reader = await newReader({ url: caches().redis.url.replace('//', '//shop%40example@'), passwordFile });
+    expect(await caches().direct.call('ACL', 'LOG')).toEqual([]);
+    expect(await untilKept()).toBe(990);
+    expect(await caches().direct.client('LIST', 'TYPE', 'PUBSUB')).toContain('user=shop@example');
   });
 
   it('lasts only as long as its lookup on a Redis that denies tracking', async () => {

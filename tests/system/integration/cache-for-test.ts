@@ -22,6 +22,8 @@ export class SourceForTest implements CacheSource<PricedProduct> {
   readonly asked: string[] = [];
   readonly askedPrimary: string[] = [];
   failure: Error | undefined;
+  /** Fails only the loads from the primary. */
+  failureOfPrimary: Error | undefined;
   private epochNow = 1;
   private lsn = anyLsn;
   private products = new Map<string, PricedProduct>();
@@ -64,6 +66,7 @@ export class SourceForTest implements CacheSource<PricedProduct> {
   async loadLatest(skus: readonly string[]): Promise<Loaded<PricedProduct>> {
     this.asked.push(...skus);
     this.askedPrimary.push(...skus);
+    if (this.failureOfPrimary !== undefined) throw this.failureOfPrimary;
     return this.answer(this.products, this.lsn);
   }
 

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Redis } from 'ioredis';
 import type { CacheRequirement } from '#cache/cache-options.js';
+import { Problem } from '#contract/errors/problem.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {
   newProcessForTest,
@@ -50,6 +51,25 @@ describe('a cache with concurrent writes', () => {
     await change(1_090);
     expect([await priceAt(reader), await priceAt(writer)]).toEqual([1_090, 1_090]);
     expect(source.asked).toHaveLength(2);
+  });
+
+  it('reloads a changed value from a replica while there is no primary', async () => {
+    await priceAt(reader);
+    await change(1_090);
+    source.write('TEA', 500);
+    source.failureOfPrimary = new Problem('no-primary');
+    expect(await priceAt(reader)).toBe(1_090);
+    expect(await writer.read('MUG')).toMatchObject({ from: 'cache', value: { priceMinor: 1_090 } });
+  });
+
+  it('serves the value of a lagging replica while there is no primary, and does not keep it', async () => {
+    await priceAt(reader);
+    source.freezeReplica();
+    await change(1_090);
+    source.failureOfPrimary = new Problem('no-primary');
+    expect(await priceAt(reader)).toBe(990);
+    source.failureOfPrimary = undefined;
+    expect([await priceAt(reader), await priceAt(writer)]).toEqual([1_090, 1_090]);
   });
 
   it('shows a new value at once, even if its absence was cached', async () => {

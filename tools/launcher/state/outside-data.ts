@@ -5,7 +5,7 @@
 import { existsSync, linkSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { isSameFile, readIdentity, readJsonIfAllowed, writeJson } from './state-files.js';
+import { isSameFile, readIdentity, readJsonIfAllowed, writeDurableJson } from './state-files.js';
 
 /**
  * Location of PostgreSQL's data if the launcher runs as root, and PostgreSQL's user cannot access the state
@@ -56,7 +56,7 @@ export function hasLostOwner(dataFolder: string): boolean {
 /** Call it after each change of identity.json, which replaces the linked file. */
 export function recordOwner(dataFolder: string, statePath: string): void {
   const owner: Owner = { stateFolder: statePath, starts: readIdentity(statePath)?.starts };
-  writeJson(join(dataFolder, ownerFile), owner);
+  writeDurableJson(join(dataFolder, ownerFile), owner);
   rmSync(join(dataFolder, ownerLink), { force: true });
   try {
     linkSync(join(statePath, 'identity.json'), join(dataFolder, ownerLink));

@@ -1,7 +1,17 @@
-import { chmodSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  chmodSync,
+  closeSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 
 import { errorCode } from '#client/error-code.js';
+import { Failure } from '#client/failure.js';
 
 /** The content of identity.json, which makes a folder a state folder. */
 export interface Identity {
@@ -14,12 +24,26 @@ export interface Identity {
   readonly starts?: number;
 }
 
+/** @throws Failure if the file is damaged, because its folder must not count as empty, moved or deleted */
 export function readIdentity(statePath: string): Identity | undefined {
-  return readJsonIfAllowed(join(statePath, 'identity.json')) as Identity | undefined;
+  const path = join(statePath, 'identity.json');
+  let identity: Partial<Identity> | null = null;
+  try {
+    identity = JSON.parse(readFileSync(path, 'utf8')) as Partial<Identity> | null;
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR', 'EACCES'].includes(String(errorCode(error)))) return undefined;
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  if (typeof identity?.id === 'string') return identity as Identity;
+  throw new Failure(
+    `${path} is damaged. It names the shop and the place of its databases, which are not affected. ` +
+      'To repair it, see "A damaged identity" in docs/reference/launcher.md.',
+    { code: 'damaged-identity' },
+  );
 }
 
 export function updateIdentity(statePath: string, change: Partial<Identity>): void {
-  writeJson(join(statePath, 'identity.json'), { ...readIdentity(statePath), ...change });
+  writeDurableJson(join(statePath, 'identity.json'), { ...readIdentity(statePath), ...change });
 }
 
 /** Identifies a file or folder. A move within one disk keeps the inode, and a copy has another. Undefined if it is missing. */
@@ -57,13 +81,33 @@ export function readJson(path: string): unknown {
   }
 }
 
+/** For content that the next start can write again. A power failure may leave the file incomplete. */
 export function writeJson(path: string, content: unknown, mode = 0o644): void {
-  writeFileAtomically(path, `${JSON.stringify(content, null, 2)}\n`, mode);
+  replaceFile(path, textOf(content), mode, false);
 }
 
-export function writeFileAtomically(path: string, content: string, mode: number): void {
+export function writeDurableJson(path: string, content: unknown): void {
+  writeFileDurably(path, textOf(content), 0o644);
+}
+
+/** The file is on disk when this returns. A power failure leaves the old content or the new content. */
+export function writeFileDurably(path: string, content: string, mode: number): void {
+  replaceFile(path, content, mode, true);
+  const folder = openSync(dirname(path), 'r');
+  try {
+    fsyncSync(folder);
+  } finally {
+    closeSync(folder);
+  }
+}
+
+function textOf(content: unknown): string {
+  return `${JSON.stringify(content, null, 2)}\n`;
+}
+
+function replaceFile(path: string, content: string, mode: number, flush: boolean): void {
   const temporary = `${path}.${process.pid}`;
-  writeFileSync(temporary, content, { mode });
+  writeFileSync(temporary, content, { mode, flush });
   // The umask reduces the mode above.
   chmodSync(temporary, mode);
   renameSync(temporary, path);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 
 import { claimRun, findLiveRun, ownProcessId, removeRunRecord, type RunRecord } from './run-record.js';
-import { deleteStateFolder, findStateFolder, openStateFolder } from './state-folder.js';
+import { deleteStateFolder, findStateFolder, isInPlace, openStateFolder } from './state-folder.js';
 import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
 const modeOf = (path: string): number => statSync(path).mode & 0o777;
@@ -67,6 +67,19 @@ describe('state folder', () => {
     expect(existsSync(join(folder, 'letter.txt'))).toBe(true);
     expect(findStateFolder(folder)).toBeUndefined();
   });
+
+  test.each(['', '{\n  "id": "4f', '\0\0\0\0', '{}'])(
+    'names a damaged identity (%j), and changes nothing',
+    (text) => {
+      const state = openStateFolder(folder);
+      const path = join(folder, 'identity.json');
+      writeFileSync(path, text);
+      expect(() => findStateFolder(folder)).toThrow(`${path} is damaged`);
+      expect(() => openStateFolder(folder)).toThrow(`${path} is damaged`);
+      expect(isInPlace(state)).toBe(false);
+      expect(readFileSync(path, 'utf8')).toBe(text);
+    },
+  );
 
   test('accepts one launcher at a time, and the next one after its end', () => {
     const state = openStateFolder(folder);

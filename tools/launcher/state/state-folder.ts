@@ -20,9 +20,11 @@ import {
   isSameFile,
   readIdentity,
   readJson,
+  readJsonIfAllowed,
   updateIdentity,
-  writeFileAtomically,
+  writeFileDurably,
   writeJson,
+  type Identity,
 } from './state-files.js';
 import { keyFiles, keyFilesOf, publicKeyOf, signingKeyOf, type KeyLayout } from '#contract/key-files.js';
 import { serviceNames } from '../plan/topology.js';
@@ -145,7 +147,7 @@ export function findStateFolder(path: string): StateFolder | undefined {
 
 /** Whether the folder is still at its path, and can be read. */
 export function isInPlace({ path, id }: StateFolder): boolean {
-  return readIdentity(path)?.id === id;
+  return (readJsonIfAllowed(join(path, 'identity.json')) as Identity | null | undefined)?.id === id;
 }
 
 export function describeFolder(given: string, id: string): StateFolder {
@@ -188,7 +190,7 @@ export function recordDataFolder(state: StateFolder, dataFolder: string | undefi
 /** Random secret, generated at the first start and readable only by its owner. */
 export function readOrMakeSecret(path: string): string {
   if (!existsSync(path)) {
-    writeFileAtomically(path, `${randomBytes(32).toString('hex')}\n`, 0o600);
+    writeFileDurably(path, `${randomBytes(32).toString('hex')}\n`, 0o600);
   }
   return readFileSync(path, 'utf8').trim();
 }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { SynchronousMode } from '#contract/choices.js';
 import type { Logger } from '#service-kit/logging/logger.js';
-import { selectMode } from '#protocols/failover/synchronous-set.js';
+import { selectMode } from '#protocols/failover/protection.js';
 import type { FailoverController } from './failover-controller.js';
 
 const checkEveryMs = 250;

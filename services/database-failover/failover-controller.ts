@@ -1,3 +1,4 @@
+import pg from 'pg';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { ClusterRecord } from '#database/postgres/cluster-record.js';
 import { timings, type Action } from '#protocols/failover/cluster.js';
@@ -325,6 +326,7 @@ export class FailoverController {
         Math.min(lookMs, Math.max(urgentLookMs, restFactor * tookMs)),
       );
     } catch (error) {
+      if (error instanceof pg.DatabaseError) this.failover.rejected(member.name, this.options.nowMs());
       this.options.logger.debug({ err: error, member: member.name }, 'a member does not respond');
     }
     this.schedule(member.name, () => void this.watch(member), pauseMs);

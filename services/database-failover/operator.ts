@@ -2,11 +2,12 @@ import type { FailoverMode, SynchronousMode } from '#contract/choices.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { timings } from '#protocols/failover/cluster.js';
-import { confirming, isSettled, selectMode } from '#protocols/failover/synchronous-set.js';
+import { selectMode } from '#protocols/failover/protection.js';
+import { confirming, isSettled } from '#protocols/failover/synchronous-set.js';
 import { describeCluster, type ClusterView } from './domain/describe-cluster.js';
-import { EmptyServers } from './domain/empty-servers.js';
 import type { ReplicaLag, ReplicaLags } from './domain/replica-lags.js';
 import type { FailoverController, RecordChange } from './failover-controller.js';
+import { ServerOrders, type ServerReport } from './server-orders.js';
 
 /** Time for a failover: the lease expires, a replica is chosen, and promoted. */
 const failoverTimeoutMs = 30_000;
@@ -26,12 +27,10 @@ interface OperatorOptions {
 
 /** Commands of the operator to the database cluster. The log contains every change, with `audit: true`. */
 export class Operator {
-  private readonly empty: EmptyServers;
-  /** Epoch that began because all servers had lost their data. */
-  private emptyEpoch: number | undefined;
+  private readonly orders: ServerOrders;
 
   constructor(private readonly options: OperatorOptions) {
-    this.empty = new EmptyServers(options.members);
+    this.orders = new ServerOrders(options.controller, options.members);
   }
 
   show(): ClusterView {
@@ -45,7 +44,7 @@ export class Operator {
       leaseLeftMs: failover.lease.leftMs(nowMs()) * patience,
       isLeaseOver: failover.lease.isOver(nowMs()),
       awaited: failover.awaited(nowMs()),
-      isEmpty: (name) => this.empty.has(name, performance.now()),
+      isEmpty: (name) => this.orders.isEmpty(name),
       confirming: primary === undefined ? 0 : confirming(record, primary),
       lags: lags.list(),
       nowMs: nowMs(),
@@ -53,53 +52,14 @@ export class Operator {
   }
 
   /**
-   * Commands for a member from the record, as lines of KEY=VALUE.
-   *
-   * @param hasData whether the member has a data folder
-   * @throws Problem `unknown-member`
+   * Commands for the script of a member, as lines of KEY=VALUE.
+   * @throws Problem `unknown-member`, `upstream-unavailable`
    */
-  async ordersOf(member: string, hasData = true): Promise<string> {
-    const { controller, members } = this.options;
+  async ordersOf(member: string, report: ServerReport): Promise<string> {
+    const { members } = this.options;
     if (!members.includes(member))
       throw new Problem('unknown-member', `${member} does not exist. The servers are ${members.join(', ')}.`);
-    this.empty.report(member, hasData, performance.now());
-    const create = (await this.beginsAnew()) ? 'yes' : 'no';
-    const { epoch, primary, phase, mode, synchronous, cloneOrders, setAsideOrders } = controller.record;
-    const cloning = {
-      'clone-order': cloneOrders[member] ?? 0,
-      'set-aside-order': setAsideOrders?.[member] ?? 0,
-    };
-    const orders = { epoch, primary, phase, mode, synchronous, ...cloning, create };
-    return Object.entries(orders)
-      .map(([key, value]) => `${key}=${value}\n`)
-      .join('');
-  }
-
-  /**
-   * Whether the primary may create an empty database. A new epoch tells all processes that earlier writes are lost. In the
-   * first epoch, a primary without data always creates one.
-   */
-  private async beginsAnew(): Promise<boolean> {
-    const { controller } = this.options;
-    const { epoch } = controller.record;
-    if (epoch === 1 || !this.empty.areAll(performance.now())) {
-      this.emptyEpoch = undefined;
-      return false;
-    }
-    if (this.emptyEpoch !== epoch) {
-      await controller.remember(
-        {
-          epoch: epoch + 1,
-          phase: 'steady',
-          synchronousReplicas: [],
-          cloneOrders: {},
-          setAsideOrders: undefined,
-        },
-        'all servers have lost their data',
-      );
-      this.emptyEpoch = controller.record.epoch;
-    }
-    return true;
+    return this.orders.answer(member, report);
   }
 
   /**

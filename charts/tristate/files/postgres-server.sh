@@ -3,9 +3,8 @@
 # in the role that the database failover has recorded. All arguments go to PostgreSQL.
 # `postgres-server.sh hand-over SECONDS` prepares the stop of this server.
 #
-# The rules are those of tools/launcher/postgres/decide-start.ts. A server that is not the primary is a
-# replica, and is cloned if necessary. A crashed primary waits for a promotion. A former primary is cloned
-# again.
+# A member reports its state to the database failover, and carries out the answer: start, wait, clone, create or stop.
+# The rules are in packages/protocols/failover/decide-start.ts, which the launcher uses too.
 #
 #   MEMBER             postgres-2, or account-postgres-2 in the cluster `account`
 #   MEMBERS            postgres-1=HOST:PORT,postgres-2=HOST:PORT; empty for a single server
@@ -31,17 +30,14 @@ readonly admin_token=${SECRETS:-/run/tristate}/secrets/admin-token
 readonly scratch=${TMPDIR:-/tmp}
 # Exists while this server hands over. It is not worth a clone any more.
 readonly leaving=$scratch/leaving
-# Exists if a member has run as a single server, at a stage without replicas. The other members' volumes lack those writes.
+# Exists if a member has run as a single server, at a stage without replicas, until a replica has those writes.
 readonly ran_alone=$volume/ran-alone
-readonly catch_up_seconds=120
-readonly hold_back_seconds=10
-readonly quick_deaths_before_clone=4
+# The data that a clone has replaced, while it is being deleted.
+readonly replaced=$folder.replaced.unfinished
 readonly long_life_seconds=10
 # A server is killed when it has accepted no connection for this time, and in this many probes.
 readonly hung_seconds=20 hung_probes=3
-# Recovery of the shop after a promotion has priority: a clone would compete for disk and CPU.
-readonly clone_after_seconds=3
-# The same for work that no write waits for: the clone of a second replica, and the check of the roles.
+# Recovery of the shop after a promotion has priority over the check of the roles, for which no write waits.
 readonly spare_work_after_seconds=8
 # Status of `read_record`.
 readonly record_is_lost=2
@@ -52,6 +48,7 @@ PATH=$(dirname "$(command -v postgres)"):$PATH
 server=''
 stopping=''
 quick_deaths=0
+is_first_start=yes
 said=''
 
 say() { printf '%s %s: %s\n' "$(date -u +%FT%TZ)" "$MEMBER" "$*"; }
@@ -86,7 +83,8 @@ others() { tr ',' '\n' <<<"$MEMBERS" | sed 's/=.*//' | grep -vx "$MEMBER"; }
 
 is_standby() { [ -e "$folder/standby.signal" ]; }
 has_data() { [ -s "$folder/PG_VERSION" ]; }
-executed_order() { cat "$folder/clone-order" 2>/dev/null || echo 0; }
+executed_order() { grep -sx '[0-9]\+' "$folder/clone-order" || echo 0; }
+yes_if() { if "$@"; then echo yes; else echo no; fi; }
 
 # Prints the response of the database failover, or nothing. Takes the time limit in seconds, the method, the path and
 # the body.
@@ -99,22 +97,22 @@ ask_failover() {
 }
 
 # Succeeds if there is a valid record. An epoch older than the known one means that the database failover has
-# lost its record. Such a record must not cause the deletion of data.
+# lost its record. Such a record must not cause the deletion of data. With facts, as `&NAME=VALUE`, it also sets `action`.
 read_record() {
   local answer key value data=no
   has_data && data=yes
-  answer=$(ask_failover 3 GET "orders/$MEMBER?data=$data") || return 1
-  epoch='' primary='' phase='' mode='' synchronous='' clone_order='' set_aside_order=0 create=''
+  answer=$(ask_failover 3 GET "orders/$MEMBER?data=$data${1-}") || return 1
+  epoch='' primary='' mode='' clone_order='' set_aside_order=0 create='' replicated='' action=''
   while IFS='=' read -r key value; do
     case $key in
       epoch) epoch=$value ;;
       primary) primary=$value ;;
-      phase) phase=$value ;;
       mode) mode=$value ;;
-      synchronous) synchronous=$value ;;
       clone-order) clone_order=$value ;;
       set-aside-order) set_aside_order=$value ;;
       create) create=$value ;;
+      replicated) replicated=$value ;;
+      action) action=$value ;;
     esac
   done <<<"$answer"
   [[ $epoch =~ ^[0-9]+$ && $clone_order =~ ^[0-9]+$ && $set_aside_order =~ ^[0-9]+$ ]] || return 1
@@ -128,15 +126,39 @@ read_record() {
   ((epoch == known)) || echo "$epoch" >"$volume/epoch"
 }
 
-# Succeeds if at least this many other servers run.
-others_run() {
-  local other missing=$1
+# Prints the number of other servers that run.
+count_others() {
+  local other count=0
   for other in $(others); do
     pg_isready -q -t 1 -h "$(host_of "$other")" -p "$(port_of "$other")"
     # 1: the server runs, and does not accept connections yet.
-    (($? <= 1)) && ((--missing == 0)) && return 0
+    (($? > 1)) || count=$((count + 1))
   done
-  return 1
+  echo "$count"
+}
+# Succeeds if at least this many other servers run.
+others_run() { (($(count_others) >= $1)); }
+
+facts_of_folder() { echo "&standby=$(yes_if is_standby)&clone-order=$(executed_order)"; }
+
+# Takes the seconds for which the start has been delayed.
+facts_of_stopped_server() {
+  local state=stopped
+  if has_data && ! is_standby && [[ $(pg_controldata "$folder" 2>&1) != *' shut down'$'\n'* ]]; then state=crashed; fi
+  echo "$(facts_of_folder)&state=$state&first=$is_first_start&ran-alone=$(yes_if test -e "$ran_alone")\
+&quick-deaths=$quick_deaths&held-seconds=$1&others=$(count_others)"
+}
+
+# Prints the action for a stopped server if the answer has none: during a rolling upgrade, the database failover can be
+# of the last release.
+action_of_record() {
+  if [ "$MEMBER" != "$primary" ]; then
+    if has_data && is_standby && ((clone_order <= $(executed_order))); then echo start; else echo clone; fi
+  elif has_data; then
+    echo start
+  else
+    if [ "$create" = yes ]; then echo create; else echo wait; fi
+  fi
 }
 
 # Creates roles, databases and passwords from the current files. The list and the passwords are separate
@@ -244,7 +266,9 @@ SELECT pg_create_physical_replication_slot(:'slot', true)
 WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = :'slot');
 SQL
   write_replicator_password
-  pg_basebackup -h "$host" -p "$port" -U replicator -w -D "$folder.unfinished" -X stream -S "$slot" -c fast || return 1
+  # Without keepalives, the copy would wait for hours if the primary's machine disappeared.
+  pg_basebackup -h "$host" -p "$port" -U replicator -d 'keepalives_idle=5 keepalives_interval=5 keepalives_count=3' -w \
+    -D "$folder.unfinished" -X stream -S "$slot" -c fast || return 1
   # Settings from ALTER SYSTEM on the primary do not apply to this server.
   : >"$folder.unfinished/postgresql.auto.conf"
   touch "$folder.unfinished/standby.signal"
@@ -253,33 +277,25 @@ SQL
     aside=$(mktemp -d "$folder.aside-XXXXXX") && mv "$folder" "$aside/" || return 1
     say "$reason, and keeps its former data in $aside"
   fi
-  rm -rf "$folder" "$ran_alone"
+  # An interrupted deletion must leave nothing that looks like data.
+  [ ! -e "$folder" ] || mv -T "$folder" "$replaced" || return 1
   mv "$folder.unfinished" "$folder"
+  rm -rf "$replaced" "$ran_alone"
   quick_deaths=0
   say "has been cloned from $primary"
 }
 
 # Prepares the data folder for the recorded role. Succeeds if the server may start.
 prepare() {
-  local since=$SECONDS clone_at=0
+  local since=$SECONDS
   while [ -z "$stopping" ]; do
-    if read_record; then
-      if ((epoch > 1 && clone_at == 0)) && [[ $MEMBER != "$primary" && $MEMBERS == *,*,* ]]; then
-        clone_at=$((SECONDS + spare_work_after_seconds))
-      fi
-      if [ "$MEMBER" = "$primary" ]; then
-        prepare_primary "$since" && return
-      elif ! has_data || ! is_standby || ((clone_order > $(executed_order))) ||
-        ((quick_deaths >= quick_deaths_before_clone)); then
-        if { has_data && ! is_standby && ((SECONDS - since < clone_after_seconds)); } ||
-          ((SECONDS < clone_at)); then
-          sleep 1
-          continue
-        fi
-        if clone; then follow && return; else complain "cannot be cloned from $primary yet"; fi
-      else
-        follow && return
-      fi
+    if read_record "$(facts_of_stopped_server $((SECONDS - since)))"; then
+      case ${action:-$(action_of_record)} in
+        start) { [ "$MEMBER" = "$primary" ] || follow; } && return ;;
+        clone) if clone; then follow && return; else complain "cannot be cloned from $primary yet"; fi ;;
+        create) ! has_data && may_create && create_cluster && return ;;
+        *) explain_wait ;;
+      esac
     elif (($? == record_is_lost)) && has_data; then
       # The database failover restores its record from running servers. Without a lease this one gets no writes.
       say 'starts in its former role, so that the record can be restored from its tables'
@@ -292,33 +308,23 @@ prepare() {
   return 1
 }
 
-prepare_primary() {
-  if ! has_data; then
-    # The data of the primary is lost, but replicas have theirs. One of them is promoted, and this server is
-    # cloned. If no server has data, the database failover permits a new start.
-    may_create || return 1
-    if [ "$create" != yes ] && { ((epoch > 1)) || others_run 1; }; then
-      complain 'has no data, and waits until a replica has been promoted'
-      return 1
-    fi
-    create_cluster
-    return
-  fi
-  # A promotion is in progress, and requires a running server.
-  is_standby && return
-  # No replica may be promoted in its place.
-  [ ! -e "$ran_alone" ] || return 0
-  # In a synchronous mode a new primary takes no writes without a replica, so a restart is faster than a promotion.
-  local needed=2
-  [ "$synchronous" != none ] || needed=1
-  if [ "$mode" = hot ] && [ "$phase" != stuck ] && ((SECONDS - $1 < hold_back_seconds)) && others_run "$needed"; then
+explain_wait() {
+  if [ "$MEMBER" != "$primary" ]; then
+    complain "is cloned when the shop has recovered from the promotion of $primary"
+  elif has_data; then
     complain 'is held back until a replica has been promoted'
-    return 1
+  elif may_create; then
+    complain 'has no data, and waits until a replica has been promoted'
   fi
 }
 
+# Reports the running server. Succeeds if it must be stopped, to be cloned.
 must_be_replaced() {
-  [ ! -e "$leaving" ] && [ "$MEMBER" != "$primary" ] && { ! is_standby || ((clone_order > $(executed_order))); }
+  read_record "$(facts_of_folder)&state=running" || return 1
+  [ "$replicated" != yes ] || rm -f "$ran_alone"
+  [[ ! -e $leaving && ${action:-$(action_of_record)} =~ ^(stop|clone)$ ]] || return 1
+  # A replica that is cut off from the primary could not be cloned, and a promotion may need its log.
+  ! is_standby || pg_isready -q -t 1 -h "$(host_of "$primary")" -p "$(port_of "$primary")"
 }
 
 # Replicas log in with this file. PostgreSQL reads it again for each connection.
@@ -378,11 +384,10 @@ run_server() {
   local has_accepted='' working_at=$SECONDS failed_probes=0
   [ ! -w "${had_data%/*}" ] || touch "$had_data"
   postgres -D "$folder" "$@" &
-  server=$!
+  server=$! is_first_start=no
   while kill -0 "$server" 2>/dev/null; do
     keep_roles
-    if [[ -n $MEMBERS && -e $ran_alone ]] && ((SECONDS - began > catch_up_seconds)); then rm "$ran_alone"; fi
-    if [ -n "$MEMBERS" ] && [ -z "$stopping" ] && read_record && must_be_replaced; then
+    if [ -n "$MEMBERS" ] && [ -z "$stopping" ] && must_be_replaced; then
       say 'is stopped, to be cloned from the primary'
       kill -QUIT "$server"
       # A stopped postmaster would never handle that signal.
@@ -450,6 +455,7 @@ while flock -w 1 9; (($? == 1)); do
 done
 # A previous container may have left this file. Its process id can belong to another process now.
 rm -f "$folder/postmaster.pid"
+rm -rf "$replaced"
 
 if [ -z "$MEMBERS" ]; then
   if is_standby; then

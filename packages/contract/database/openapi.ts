@@ -59,22 +59,23 @@ export const databasePaths: PathItems = {
           description: 'For example postgres-2',
           schema: z.string(),
         },
-        {
-          name: 'data',
-          in: 'query',
+        ...Object.entries(serverReportSchema.shape).map(([name, schema]) => ({
+          name,
+          in: 'query' as const,
           required: false,
-          description: 'Whether the server has data. If none has any, the primary may start empty.',
-          schema: serverReportSchema.shape.data,
-        },
+          description: schema.description ?? '',
+          schema,
+        })),
       ],
       answers: {
         200: {
-          description: 'Lines of KEY=VALUE: epoch, primary, phase, mode, clone-order, create',
+          description:
+            'Lines of KEY=VALUE: epoch, primary, phase, mode, clone-order, create, replicated, action',
           schema: z.string(),
           mediaType: 'text/plain',
         },
       },
-      problems: [...admin, 'validation-failed', 'unknown-member'],
+      problems: [...admin, 'validation-failed', 'unknown-member', 'upstream-unavailable'],
     },
   },
   '/control/database/failover': {

@@ -31,8 +31,25 @@ export const failoverSchema = z.object({
   tookMs: z.int().meta({ description: 'Time until the new primary accepted writes' }),
 });
 
+const fact = (description: string, fallback: 'yes' | 'no' = 'no') =>
+  z.enum(['yes', 'no']).default(fallback).meta({ description });
+const count = (description: string) => z.coerce.number().int().min(0).default(0).meta({ description });
+
 /** Report of a server that asks for its role. */
-export const serverReportSchema = z.object({ data: z.enum(['yes', 'no']).default('yes') });
+export const serverReportSchema = z.object({
+  data: fact('Whether the server has data. If none has any, the primary may start empty.', 'yes'),
+  state: z
+    .enum(['running', 'stopped', 'crashed'])
+    .optional()
+    .meta({ description: 'State of PostgreSQL. Without it, the response has no action.' }),
+  standby: fact('Whether its data is that of a replica'),
+  first: fact('Whether PostgreSQL has not run in this container yet'),
+  'ran-alone': fact('Whether its data has writes from a stage without replicas'),
+  'clone-order': count('Number of the last clone order that it has executed'),
+  'quick-deaths': count('Consecutive ends soon after a start'),
+  'held-seconds': count('Time for which its start has been delayed'),
+  others: count('Number of other members that run'),
+});
 
 export const modeSchema = z.strictObject({ mode: z.enum(failoverModes) });
 

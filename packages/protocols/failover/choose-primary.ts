@@ -1,5 +1,5 @@
 import { compareProgress, timings, type Memory, type Seen } from './cluster.js';
-import { assumeSet } from './synchronous-set.js';
+import { afterPromotion, assumeSet } from './protection.js';
 
 /** Failover that an operator has requested. */
 export interface Command {
@@ -97,15 +97,13 @@ export function beginEpoch<M extends Memory>(
   { name, isLossless, passedOver }: Pick<Choice & { kind: 'chosen' }, 'name' | 'isLossless' | 'passedOver'>,
 ): M {
   const epoch = memory.epoch + 1;
-  const isGuarded = memory.synchronous !== 'none' || memory.synchronousReplicas.length > 0;
   const orders = Object.fromEntries(passedOver.map((one) => [one, (memory.cloneOrders[one] ?? 0) + 1]));
   return {
     ...memory,
     epoch,
     primary: name,
     phase: 'failing-over',
-    // The new primary may be the only server that has all acknowledged writes.
-    synchronousReplicas: isGuarded ? [name] : [],
+    synchronousReplicas: afterPromotion(memory, name),
     losslessEpoch: isLossless ? epoch : undefined,
     cloneOrders: { ...memory.cloneOrders, ...orders },
     ...(passedOver.length > 0 && { setAsideOrders: { ...memory.setAsideOrders, ...orders } }),

@@ -13,9 +13,7 @@ export interface Memory {
   readonly synchronous: SynchronousMode;
   /**
    * The servers that must all respond before a promotion, since only together they are certain to have every write
-   * that was acknowledged in a synchronous mode. After a promotion, and after such a mode was turned on, the list
-   * contains the primary until a replica has caught up. After a change to `none`, the list stays until every replica
-   * has caught up.
+   * that was acknowledged in a synchronous mode. `Protection` in protection.ts names the four situations of this list.
    */
   readonly synchronousReplicas: readonly string[];
   readonly cloneOrders: Readonly<Record<string, number>>;
@@ -39,6 +37,10 @@ export interface Seen {
   readonly timeline: number;
   /** Primary: end of its log on disk. Replica: end of the received or replayed log. */
   readonly lsn: bigint;
+  /** Position up to which its log is readable. Default: `lsn`. */
+  readonly replayed?: bigint;
+  /** Configured delay of its replay. Default: 0. */
+  readonly delayMs?: number;
   /**
    * Whether a replica has replayed its own log since its start. Until then, it may have more than it reports.
    */
@@ -140,6 +142,8 @@ export const timings = {
   settleMs: 500,
   /** Time after which a replica that cannot follow the primary is cloned. */
   strayMs: 2_000,
+  /** Time after which a replica that runs without progress is cloned. */
+  stallMs: 30_000,
   /** Time after which a clone is requested again. */
   cloneMs: 60_000,
 } as const;

@@ -1,18 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
 
-import type { ClusterRecord } from '#database/postgres/cluster-record.js';
-
+import type { Memory } from './cluster.js';
 import {
-  cloneAfterMs,
   decideStart,
   holdBackMs,
   mustBeReplaced,
   quickDeathsBeforeClone,
+  type FolderState,
   type Situation,
 } from './decide-start.js';
-import type { FolderState } from '#launcher/postgres/server-folder.js';
 
-const record: ClusterRecord = {
+const cloneAfterMs = 3_000;
+const record: Memory = {
   epoch: 3,
   primary: 'postgres-2',
   phase: 'steady',
@@ -20,7 +19,13 @@ const record: ClusterRecord = {
   synchronous: 'none',
   synchronousReplicas: [],
   cloneOrders: { 'postgres-3': 2 },
-  history: [],
+};
+const first: Memory = { ...record, epoch: 1 };
+const stuck: Memory = {
+  ...record,
+  phase: 'stuck',
+  synchronousReplicas: ['postgres-3'],
+  cloneOrders: { 'postgres-3': 3 },
 };
 const ofPrimary: FolderState = { exists: true, isStandby: false, executedCloneOrder: 0 };
 const ofReplica: FolderState = { exists: true, isStandby: true, executedCloneOrder: 2 };
@@ -30,7 +35,8 @@ const situation: Situation = {
   member: 'postgres-2',
   record,
   folder: ofPrimary,
-  reason: 'died',
+  hasCrashed: true,
+  cloneAfterMs,
   quickDeaths: 1,
   heldMs: 0,
   liveOthers: 2,
@@ -42,7 +48,7 @@ describe('decideStart for the primary', () => {
   test.each<[string, Partial<Situation>, string]>([
     ['delays the restart after a crash while a replica can be promoted', {}, 'wait'],
     ['restarts it after a long delay without a promotion', { heldMs: holdBackMs }, 'start'],
-    ['starts it with the shop', { reason: 'first' }, 'start'],
+    ['starts it after an orderly stop', { hasCrashed: false }, 'start'],
     ['restarts it at once without a database failover', { hasFailover: false }, 'start'],
     ['restarts it at once if failovers are manual', { record: { ...record, mode: 'cold' } }, 'start'],
     ['restarts it at once if no replica is running', { liveOthers: 0 }, 'start'],
@@ -57,7 +63,24 @@ describe('decideStart for the primary', () => {
       { record: { ...record, phase: 'failing-over' }, folder: ofReplica },
       'start',
     ],
-    ['does not start it without its data', { folder: missing, reason: 'first' }, 'wait'],
+    [
+      'restarts it at once if no replica has all its writes',
+      { record: { ...record, synchronousReplicas: ['postgres-2'] } },
+      'start',
+    ],
+    ['creates the database of a new cluster', { folder: missing, record: first, liveOthers: 0 }, 'create'],
+    ['creates no database beside a running server', { folder: missing, record: first }, 'wait'],
+    [
+      'creates no database while the replicas of the first epoch are down',
+      { folder: missing, record: { ...first, synchronousReplicas: ['postgres-3'] }, liveOthers: 0 },
+      'wait',
+    ],
+    [
+      'creates a database if no server has data',
+      { folder: missing, liveOthers: 0, isEmptyEverywhere: true },
+      'create',
+    ],
+    ['does not start it without its data', { folder: missing }, 'wait'],
   ])('%s', (_, change, expected) => {
     expect(decideStart({ ...situation, ...change })).toBe(expected);
   });
@@ -67,7 +90,7 @@ describe('decideStart for a replica', () => {
   const replica: Situation = { ...situation, member: 'postgres-3', folder: ofReplica };
   test.each<[string, Partial<Situation>, string]>([
     ['starts it with its data', {}, 'start'],
-    ['clones it if it has no data', { folder: missing, reason: 'first' }, 'clone'],
+    ['clones it if it has no data', { folder: missing }, 'clone'],
     ['clones it if it was a primary', { folder: { ...ofPrimary, executedCloneOrder: 2 } }, 'clone'],
     [
       'delays the clone of a former primary while the shop recovers',
@@ -80,6 +103,14 @@ describe('decideStart for a replica', () => {
       'clone',
     ],
     ['clones it after a new clone request', { folder: { ...ofReplica, executedCloneOrder: 1 } }, 'clone'],
+    ['delays its clone after a promotion', { folder: missing, primaryForMs: 0 }, 'wait'],
+    ['clones it at once in a new cluster', { folder: missing, primaryForMs: 0, record: first }, 'clone'],
+    ['starts it despite a clone request if a promotion must hear it', { record: stuck }, 'start'],
+    [
+      'does not start it with data that a forced promotion has passed over',
+      { record: { ...stuck, setAsideOrders: { 'postgres-3': 3 } } },
+      'clone',
+    ],
     ['clones it after repeated crashes', { quickDeaths: quickDeathsBeforeClone }, 'clone'],
   ])('%s', (_, change, expected) => {
     expect(decideStart({ ...replica, ...change })).toBe(expected);
@@ -87,6 +118,10 @@ describe('decideStart for a replica', () => {
 });
 
 describe('mustBeReplaced', () => {
+  test('is false for a replica that a promotion must hear, despite a clone request', () => {
+    expect(mustBeReplaced('postgres-3', stuck, ofReplica)).toBe(false);
+  });
+
   test.each<[string, string, FolderState, boolean]>([
     ['is false for the primary', 'postgres-2', ofPrimary, false],
     ['is false for the next primary before its promotion', 'postgres-2', ofReplica, false],

@@ -19,14 +19,16 @@ class Watched {
   nowMs = 0;
   failover = new Failover(['a', 'b', 'c'], memory, 0);
   private readonly told = new Map<string, Partial<Seen>>();
+  private readonly rejecting = new Set<string>();
 
   start(change: Partial<Memory>): void {
     this.failover = new Failover(['a', 'b', 'c'], { ...memory, ...change }, this.nowMs);
   }
 
   /** Sets the state of a member from now on; undefined: no response. */
-  says(name: string, what: Partial<Seen> | undefined): void {
-    if (what === undefined) this.told.delete(name);
+  says(name: string, what: Partial<Seen> | 'rejects' | undefined): void {
+    if (what === 'rejects') this.rejecting.add(name);
+    else if (what === undefined) this.told.delete(name);
     else this.told.set(name, { ...this.told.get(name), ...what });
   }
 
@@ -55,6 +57,7 @@ class Watched {
   private decide(): Decision<Memory> {
     for (const [name, what] of this.told)
       this.failover.heard({ ...replica(name), ...what, askedAtMs: this.nowMs });
+    for (const name of this.rejecting) this.failover.rejected(name, this.nowMs);
     return this.failover.decide(this.nowMs);
   }
 }
@@ -278,6 +281,14 @@ describe('a failover', () => {
     expect(watched.remember(watched.pass(1_000))).toMatchObject({ epoch: 6, primary: 'c' });
   });
 
+  test('still promotes no replica after a lost record, if the primary may have run alone', () => {
+    watched.start({ synchronousReplicas: ['a'] });
+    watched.says('b', undefined);
+    for (const name of ['a', 'c']) watched.says(name, { recovering: true, epoch: 5, epochPrimary: 'b' });
+    expect(watched.remember(watched.pass(0))).toMatchObject({ epoch: 5, synchronousReplicas: ['b'] });
+    expect(watched.remember(watched.pass(60_000))).toMatchObject({ epoch: 5, phase: 'stuck' });
+  });
+
   test('waits for a command in cold mode', () => {
     watched.start({ mode: 'cold' });
     watched.says('a', undefined);
@@ -330,6 +341,62 @@ describe('a failover', () => {
 
   test('waits for a replica that has only lost its connection to the primary', () => {
     watched.says('c', { streaming: false, lsn: 50n });
-    expect(watched.pass(60_000)).toMatchObject({ kind: 'act', renew: true, actions: [] });
+    expect(watched.pass(timings.stallMs - 100)).toMatchObject({ kind: 'act', renew: true, actions: [] });
+  });
+});
+
+describe('a replica without progress', () => {
+  const { stallMs, cloneMs } = timings;
+  let watched: Watched;
+
+  beforeEach(() => {
+    watched = new Watched();
+    watched.says('a', primary);
+    watched.says('b', {});
+  });
+
+  test.each<[string, Partial<Seen> | 'rejects']>([
+    ['receives no log', { streaming: false, lsn: 50n }],
+    ['replays no log', { replayed: 50n }],
+    ['never accepts sessions', 'rejects'],
+  ])('is cloned if it %s, and gets more time after each clone', (_, state) => {
+    watched.says('c', state);
+    for (const [order, afterMs] of [
+      [1, stallMs],
+      [2, 2 * stallMs],
+      [3, 4 * stallMs],
+    ] as const) {
+      const sinceMs = watched.nowMs;
+      expect(watched.remember(watched.pass(10 * cloneMs)).cloneOrders).toEqual({ c: order });
+      expect(watched.nowMs - sinceMs).toBe(afterMs);
+    }
+  });
+
+  test.each<[string, Partial<Seen> | undefined]>([
+    ['does not respond', undefined],
+    ['delays its replay on purpose', { replayed: 50n, delayMs: 600_000 }],
+  ])('is not cloned if it %s', (_, state) => {
+    watched.says('c', state);
+    expect(watched.pass(10 * stallMs).kind).toBe('act');
+  });
+
+  test('is not cloned if it rejects sessions, but streams', () => {
+    watched.says('a', { sending: { ...keepsForAll, attached: [{ name: 'c', flushed: 100n }] } });
+    watched.says('c', 'rejects');
+    expect(watched.pass(10 * stallMs).kind).toBe('act');
+  });
+
+  test('is not cloned while it catches up slowly', () => {
+    for (let replayed = 1n; replayed <= 5n; replayed++) {
+      watched.says('c', { replayed });
+      expect(watched.pass(stallMs - 100).kind).toBe('act');
+    }
+  });
+
+  test('is not cloned without a primary, because it may have the only copy of a write', () => {
+    watched.start({ mode: 'cold' });
+    watched.says('a', undefined);
+    watched.says('c', 'rejects');
+    expect(watched.pass(10 * stallMs).kind).toBe('act');
   });
 });

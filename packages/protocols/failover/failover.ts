@@ -1,7 +1,9 @@
 import { awaitedMembers, beginEpoch, choosePrimary, type Command } from './choose-primary.js';
-import { isBeyondHelp, timings, type Action, type Memory, type Seen } from './cluster.js';
+import { timings, type Action, type Memory, type Seen } from './cluster.js';
 import { Lease } from './lease.js';
-import { assumeSet, isInForce, SynchronousSet } from './synchronous-set.js';
+import { assumeSet, protectionOf, relyOnPrimary } from './protection.js';
+import { StrayReplicas } from './stray-replicas.js';
+import { isInForce, SynchronousSet } from './synchronous-set.js';
 
 export type Decision<M extends Memory> =
   /** State to write to disk. `remembered` confirms it, and no other action happens before. */
@@ -30,8 +32,7 @@ export class Failover<M extends Memory> {
   private readonly seen = new Map<string, Seen>();
   /** Start of the time since which a member has reported without interruption that it is a primary. */
   private readonly primarySinceMs = new Map<string, number>();
-  private readonly strayingSinceMs = new Map<string, number>();
-  private readonly clonedAtMs = new Map<string, number>();
+  private readonly strays: StrayReplicas;
   private readonly set: SynchronousSet;
   private command: PendingCommand | undefined;
   private chosenAtMs: number;
@@ -52,6 +53,7 @@ export class Failover<M extends Memory> {
   ) {
     this.lease = new Lease(nowMs);
     this.set = new SynchronousSet(members);
+    this.strays = new StrayReplicas(members);
     this.chosenAtMs = nowMs;
     this.decidedAtMs = nowMs;
     this.awakeSinceMs = nowMs;
@@ -75,6 +77,11 @@ export class Failover<M extends Memory> {
     this.seen.set(seen.name, seen);
   }
 
+  /** Reports that a member runs, but has answered with an error instead of its state. */
+  rejected(name: string, nowMs: number): void {
+    this.strays.rejected(name, nowMs);
+  }
+
   /** Reports the time of the latest sign that a machine is overloaded, such as a slow response. */
   overloaded(atMs: number): void {
     this.overloadedUntilMs = atMs + timings.overloadMs;
@@ -86,10 +93,10 @@ export class Failover<M extends Memory> {
       this.lease.end();
       this.command = undefined;
       this.chosenAtMs = nowMs;
-      this.strayingSinceMs.clear();
+      this.strays.beginEpoch();
     }
     for (const [name, order] of Object.entries(memory.cloneOrders))
-      if (order !== this.current.cloneOrders[name]) this.clonedAtMs.set(name, nowMs);
+      if (order !== this.current.cloneOrders[name]) this.strays.cloneOrdered(name, nowMs);
     this.current = memory;
   }
 
@@ -154,7 +161,12 @@ export class Failover<M extends Memory> {
     const [latest] = this.fresh(nowMs).sort((one, other) => other.epoch - one.epoch);
     if (latest?.epochPrimary === undefined || latest.epoch <= this.current.epoch) return undefined;
     const { name, epoch, epochPrimary: primary } = latest;
-    const synchronousReplicas = assumeSet(this.current.synchronous, this.members, primary);
+    const assumed = assumeSet(this.current.synchronous, this.members, primary);
+    // The doubt that the replicas have all writes also applies to the primary that the tables name.
+    const synchronousReplicas =
+      protectionOf(this.current) === 'primary-only'
+        ? relyOnPrimary({ primary, synchronousReplicas: assumed })
+        : assumed;
     const change = { epoch, primary, phase: 'steady' as const, synchronousReplicas };
     return this.remember(change, `the record was lost, and ${name} knows epoch ${epoch}`);
   }
@@ -296,22 +308,12 @@ export class Failover<M extends Memory> {
 
   private findStray(nowMs: number): Decision<M> | undefined {
     const primary = this.freshOf(this.current.primary, nowMs);
-    for (const replica of this.fresh(nowMs)) {
-      const { name, recovering, streaming } = replica;
-      if (primary === undefined || name === primary.name || !recovering) continue;
-      if (streaming || !isBeyondHelp(replica, primary)) {
-        this.strayingSinceMs.delete(name);
-        continue;
-      }
-      const sinceMs = this.strayingSinceMs.get(name) ?? nowMs;
-      this.strayingSinceMs.set(name, sinceMs);
-      const lastMs = this.clonedAtMs.get(name) ?? Number.NEGATIVE_INFINITY;
-      if (nowMs - sinceMs < timings.strayMs || nowMs - lastMs < timings.cloneMs) continue;
-      const { cloneOrders } = this.current;
-      const change = { cloneOrders: { ...cloneOrders, [name]: (cloneOrders[name] ?? 0) + 1 } };
-      return this.remember(change, `${name} cannot follow the primary`);
-    }
-    return undefined;
+    if (primary === undefined) return undefined;
+    const stray = this.strays.find(primary, this.fresh(nowMs), nowMs, nowMs < this.overloadedUntilMs);
+    if (stray === undefined) return undefined;
+    const { cloneOrders } = this.current;
+    const order = (cloneOrders[stray.name] ?? 0) + 1;
+    return this.remember({ cloneOrders: { ...cloneOrders, [stray.name]: order } }, stray.why);
   }
 
   private remember(change: Partial<Memory>, why: string): Decision<M> {

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { noSending, timings, type Memory, type Seen, type Sending } from './cluster.js';
-import { confirming, isInForce, selectMode, SynchronousSet } from './synchronous-set.js';
+import { selectMode } from './protection.js';
+import { confirming, isInForce, SynchronousSet } from './synchronous-set.js';
 
 const members = ['a', 'b', 'c'];
 

@@ -1,4 +1,5 @@
-import { timings, type Memory, type Seen, type SynchronousMode } from './cluster.js';
+import { timings, type Memory, type Seen } from './cluster.js';
+import { protectionOf, relyOnPrimary } from './protection.js';
 
 /** Changes of the synchronous replicas; empty if there are none. */
 export type SetChange =
@@ -40,8 +41,8 @@ export class SynchronousSet {
     const attached = attachedOf(primary).filter((name) => replicas.includes(name));
     const remembered = memory.synchronousReplicas;
     // A primary whose commits do not wait may have acknowledged writes that no replica has.
-    if (primary.sending.names.length === 0 && !remembered.includes(primary.name))
-      return { kind: 'remember', synchronousReplicas: [primary.name, ...remembered] };
+    if (primary.sending.names.length === 0 && protectionOf(memory) === 'synchronous')
+      return { kind: 'remember', synchronousReplicas: relyOnPrimary(memory) };
     const told = remembered.filter((name) => name !== primary.name);
     const newcomers = attached.filter((name) => !told.includes(name));
     if (told.length === 0 || newcomers.length > 0) {
@@ -68,7 +69,7 @@ export class SynchronousSet {
     const { epoch, synchronousReplicas: remembered } = memory;
     this.shrinking = undefined;
     if (sending.names.length > 0) return { kind: 'configure', names: [], applies: false };
-    if (remembered.length === 0) return undefined;
+    if (protectionOf(memory) === 'unprotected') return undefined;
     if (this.switchedOff?.epoch !== epoch) this.switchedOff = { epoch, lsn };
     const place = this.switchedOff.lsn;
     const holders = replicas.filter((replica) =>
@@ -108,30 +109,6 @@ export class SynchronousSet {
   }
 }
 
-/**
- * Returns the change of the record that selects a mode. When a synchronous mode is turned on, only the primary is certain
- * to have all acknowledged writes.
- */
-export function selectMode(
-  { primary, synchronous: before, synchronousReplicas: remembered }: Memory,
-  synchronous: SynchronousMode,
-): { synchronous: SynchronousMode; synchronousReplicas: string[] } {
-  const isTurnedOn = before === 'none' && synchronous !== 'none';
-  return {
-    synchronous,
-    synchronousReplicas: [...new Set([...(isTurnedOn ? [primary] : []), ...remembered])],
-  };
-}
-
-/** Set for a record that was lost. Any replica may have confirmed a commit, so a promotion must hear from all. */
-export function assumeSet(
-  synchronous: Memory['synchronous'],
-  members: readonly string[],
-  primary: string,
-): string[] {
-  return synchronous === 'none' ? [] : members.filter((name) => name !== primary);
-}
-
 /** Replicas whose confirmation counts for commits now. */
 export function confirming(memory: Memory, primary: Seen): number {
   const { names } = primary.sending;
@@ -154,9 +131,9 @@ export function isInForce(memory: Memory, { sending, name }: Seen): boolean {
 export function isSettled(memory: Memory, primary: Seen, members: readonly string[]): boolean {
   if (!isInForce(memory, primary)) return false;
   const attached = attachedOf(primary).filter((name) => members.includes(name)).length;
-  if (memory.synchronous === 'none')
-    return memory.synchronousReplicas.length === 0 || attached < members.length - 1;
-  return !memory.synchronousReplicas.includes(primary.name) || attached === 0;
+  const protection = protectionOf(memory);
+  if (memory.synchronous === 'none') return protection === 'unprotected' || attached < members.length - 1;
+  return protection === 'synchronous' || attached === 0;
 }
 
 function attachedOf({ sending }: Seen): string[] {

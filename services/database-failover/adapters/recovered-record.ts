@@ -4,7 +4,7 @@ import type { SynchronousMode } from '#contract/choices.js';
 import { groupByCluster } from '#contract/database/cluster-names.js';
 import type { DatabaseConfig } from '#database/config.js';
 import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
-import { assumeSet } from '#protocols/failover/synchronous-set.js';
+import { assumeSet } from '#protocols/failover/protection.js';
 import { MemberLink } from './member-link.js';
 
 const timeoutMs = 3_000;

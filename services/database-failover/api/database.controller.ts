@@ -58,9 +58,9 @@ export class DatabaseController {
   @Header('Content-Type', 'text/plain; charset=utf-8')
   orders(
     @Param('member') member: string,
-    @Query({ schema: serverReportSchema }) { data }: z.infer<typeof serverReportSchema>,
+    @Query({ schema: serverReportSchema }) report: z.infer<typeof serverReportSchema>,
   ): Promise<string> {
-    return this.clusters.one(undefined, member).operator.ordersOf(member, data === 'yes');
+    return this.clusters.one(undefined, member).operator.ordersOf(member, report);
   }
 
   @Post('failover')

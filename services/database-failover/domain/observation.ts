@@ -2,11 +2,9 @@ import type { Seen } from '#protocols/failover/cluster.js';
 
 /** State of a member, with additional data for operators. */
 export interface Observation extends Seen {
-  /** Position up to which its log is readable. */
   readonly replayed: bigint;
   /** Age of its latest visible commit; undefined before the first one. */
   readonly behindMs: number | undefined;
-  /** Configured delay of its replay. */
   readonly delayMs: number;
   /** Position at which the log of its latest epoch begins. */
   readonly beganAtLsn: string;

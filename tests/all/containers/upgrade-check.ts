@@ -64,13 +64,16 @@ function readBackupCommand(): string {
 
 async function upgrade(containers: Containers): Promise<string> {
   const control = openControl(containers);
-  await control.database.setSynchronous('flush');
+  // The worst case: a promotion during the restart would be allowed to lose orders.
+  await control.database.setSynchronous('none');
+  const { epoch } = (await control.database.poll()) ?? {};
   const customer = await openCustomer(containers.url);
   // `Containers.up` would block the customer, who runs in this process.
   const [program, ...args] = containers.commandLine('up', '--detach');
   const figures = await orderDuring(customer, () => promisify(execFile)(program, args));
   await customer.requireCorrectBooks();
   await waitForReplicas(containers);
+  assert.equal((await control.database.poll())?.epoch, epoch);
   const verdict = await waitUntil('a verdict on the invariants', deadlineMs, () =>
     control.invariants(0).catch(() => undefined),
   );

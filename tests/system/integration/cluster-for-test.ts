@@ -136,6 +136,11 @@ export class ClusterForTest {
     return this.server(name).start();
   }
 
+  /** Prepares the data folder of a stopped server, as before its start. */
+  prepare(name: string): Promise<void> {
+    return this.server(name).prepare();
+  }
+
   /** With SIGKILL. */
   kill(name: string): Promise<void> {
     return this.server(name).kill();

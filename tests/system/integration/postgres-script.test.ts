@@ -11,10 +11,10 @@ jest.setTimeout(120_000);
 
 const wrongPassword = '28P01';
 
-/** Responds like the database failover, and records the requests. */
+/** Records the requests. Without an `action`, it responds like the database failover of the last release. */
 class FailoverForTest {
   readonly requests: string[] = [];
-  record = {
+  record: Record<string, string | number> = {
     epoch: 3,
     primary: 'postgres-1',
     phase: 'steady',
@@ -149,7 +149,7 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
     failover.record = { ...failover.record, create: 'yes' };
     await server.start(address);
     await server.says('has its roles');
-    server.stopPostmaster();
+    server.signalPostmaster('SIGSTOP');
     await server.says('accepts no new connections, and is killed');
     await server.admits('first', 'of-first');
     expect(server.starts).toBe(2);
@@ -158,7 +158,7 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
   it('creates its first data after a promotion only if no server has any', async () => {
     await server.start(address);
     await server.says('has no data, and waits until a replica has been promoted');
-    expect(failover.requests).toContain('GET /control/database/orders/postgres-1?data=no');
+    expect(failover.requests).toContainEqual(expect.stringMatching(/orders\/postgres-1\?data=no&/));
     failover.record = { ...failover.record, epoch: 4, create: 'yes' };
     await server.admits('first', 'of-first');
   });
@@ -170,7 +170,7 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
     await server.says('refuses to start with an empty database');
     const asked = failover.requests.length;
     await waitUntil('two more records', deadlineMs, () => failover.requests.length >= asked + 2 || undefined);
-    expect(failover.requests.at(-1)).toMatch(/data=no$/);
+    expect(failover.requests.at(-1)).toMatch(/data=no&/);
   });
 
   it('starts with its data if the database failover has lost its record, and is not cloned', async () => {
@@ -230,18 +230,19 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
       await server.says('was passed over by a forced promotion, and keeps its former data in');
     });
 
-    itIf(runsAll)(
-      'waits for the promotion of its only replica in the mode none, but not in the mode flush',
-      async () => {
-        await server.start(address);
-        await server.admits('first', 'of-first');
-        expect(server.output).not.toContain('is held back');
-        await server.stop();
-        failover.record = { ...failover.record, synchronous: 'none' };
-        await server.start(address);
-        await server.says('is held back until a replica has been promoted');
-      },
-    );
+    it('reports an orderly stop and a crash, and waits if the answer says so', async () => {
+      failover.record = { ...failover.record, action: 'start' };
+      await server.start(address);
+      await server.admits('first', 'of-first');
+      expect(failover.requests).toContainEqual(
+        expect.stringMatching(/data=yes&standby=no&.*state=stopped&first=yes&.*others=1$/),
+      );
+      failover.record = { ...failover.record, action: 'wait' };
+      server.signalPostmaster('SIGKILL');
+      await server.says('is held back until a replica has been promoted');
+      expect(failover.requests.at(-1)).toMatch(/state=crashed&first=no&ran-alone=no&quick-deaths=1&/);
+      expect(server.starts).toBe(2);
+    });
   });
 
   it('hands over before a planned stop if it is the primary', async () => {

@@ -33,7 +33,8 @@ export class ScriptForTest {
   portOfOther = 1;
   output = '';
 
-  constructor() {
+  /** @param place the name and the fixed port of a member, and `MEMBERS` of its cluster */
+  constructor(private readonly place?: { name: string; port: number; members: string }) {
     // PostgreSQL may run as another user than the tests.
     chmodSync(this.folder, 0o755);
     this.folders = prepareDataFolders(openStateFolder(this.folder), findSystemUser());
@@ -50,7 +51,7 @@ export class ScriptForTest {
 
   /** @param failover address of the database failover, for a member of a cluster */
   async start(failover?: string): Promise<void> {
-    [this.port = 0] = await findFreePorts(1);
+    [this.port = 0] = this.place ? [this.place.port] : await findFreePorts(1);
     const settings = [
       `port=${this.port}`,
       'listen_addresses=127.0.0.1',
@@ -115,12 +116,13 @@ export class ScriptForTest {
   private bash(args: readonly string[], failover?: string): ChildProcess {
     const { dataFolder, postgres, user } = this.folders;
     const programs = [path.join(postgres.folder, 'bin'), '/usr/bin', '/bin'];
-    const members = `postgres-1=127.0.0.1:${this.port},postgres-2=127.0.0.1:${this.portOfOther}`;
+    const pair = `postgres-1=127.0.0.1:${this.port},postgres-2=127.0.0.1:${this.portOfOther}`;
+    const { name = 'postgres-1', members = pair } = this.place ?? {};
     const child = spawn('bash', args, {
       cwd: dataFolder,
       env: {
         PATH: programs.join(':'),
-        MEMBER: 'postgres-1',
+        MEMBER: name,
         MEMBERS: failover === undefined ? '' : members,
         DATABASE_FAILOVER: failover,
         SECRETS: path.join(this.folder, 'mounted'),
@@ -194,10 +196,13 @@ export class ScriptForTest {
     return this.psql(command, `host=127.0.0.1 port=${this.port} user=replicator replication=true`);
   }
 
-  /** Sends SIGSTOP to the postmaster alone. */
-  stopPostmaster(): void {
-    const pidFile = path.join(this.folders.dataFolder, 'shop/postmaster.pid');
-    process.kill(Number.parseInt(readFileSync(pidFile, 'utf8')), 'SIGSTOP');
+  /** Sends a signal to the postmaster alone. */
+  signalPostmaster(signal: NodeJS.Signals): void {
+    process.kill(Number.parseInt(readFileSync(this.inVolume('shop/postmaster.pid'), 'utf8')), signal);
+  }
+
+  inVolume(file: string): string {
+    return path.join(this.folders.dataFolder, file);
   }
 
   /** Number of servers that accepted connections, according to the log. */

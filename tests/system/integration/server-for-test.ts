@@ -11,9 +11,13 @@ export class ServerForTest {
 
   constructor(private readonly plan: ProcessPlan) {}
 
+  async prepare(): Promise<void> {
+    await this.plan.beforeStart?.('first', new AbortController().signal);
+  }
+
   async start(): Promise<void> {
     const { plan } = this;
-    await plan.beforeStart?.('first', new AbortController().signal);
+    await this.prepare();
     const { uid, gid } = plan.user ?? {};
     const child = spawn(plan.command, plan.args, {
       cwd: plan.workingFolder,

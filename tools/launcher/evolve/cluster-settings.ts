@@ -3,7 +3,7 @@ import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { serverName } from '#contract/database/cluster-names.js';
 import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
-import { selectMode } from '#protocols/failover/synchronous-set.js';
+import { selectMode } from '#protocols/failover/protection.js';
 import type { PlannedStage } from '../plan/plan.js';
 import { retrySetUp } from '../supervisor/retry-set-up.js';
 import type { ShopParts } from '../servers/shop-parts.js';

@@ -42,7 +42,7 @@ export async function cloneReplica(clone: Clone): Promise<string | undefined> {
   stopped.throwIfAborted();
   await renewSlot(client, slotOf(replica));
   try {
-    await takeBaseBackup(primary, unfinished, folders, stopped);
+    await takeBaseBackup(primary, slotOf(replica), unfinished, folders, stopped);
     stopped.throwIfAborted();
   } catch (error) {
     await deleteGuarded({ kind: 'unfinished', folder: unfinished });
@@ -59,11 +59,12 @@ export async function cloneReplica(clone: Clone): Promise<string | undefined> {
 }
 
 /**
- * The replica fetches the WAL from its slot. It flushes the copy to disk at its first start, because the copied
- * control file records an unclean shutdown.
+ * The copy includes its WAL, so that it opens even if the primary crashes now. The replica flushes the copy to disk at
+ * its first start, because the copied control file records an unclean shutdown.
  */
 async function takeBaseBackup(
   primary: Address,
+  slot: string,
   to: string,
   folders: DataFolders,
   stopped: AbortSignal,
@@ -73,7 +74,8 @@ async function takeBaseBackup(
     `--dbname=${primaryConninfo('clone', primary)} connect_timeout=5`,
     `--pgdata=${to}`,
     '--checkpoint=fast',
-    '--wal-method=none',
+    '--wal-method=stream',
+    `--slot=${slot}`,
     '--no-sync',
     '--no-manifest',
     '--no-password',

@@ -10,6 +10,7 @@ import {
   type ClusterRecord,
 } from '#database/postgres/cluster-record.js';
 import { beginEpoch } from '#protocols/failover/choose-primary.js';
+import { isNewCluster } from '#protocols/failover/decide-start.js';
 import type { DataFolders } from '../state/data-folder.js';
 import { dataFolderOf, stateArgument, type StateFolder } from '../state/state-folder.js';
 import { inspectFolder, serverFolder } from './server-folder.js';
@@ -31,7 +32,7 @@ export function findServerWithData(
   // This start may have fewer replicas than the run that has left the data.
   const stored = storedServers(folders.dataFolder, clusterOfMember(primary));
   const survivor = [...synchronousReplicas, ...stored].find(hasData);
-  if (survivor === undefined && epoch === 1 && synchronousReplicas.length === 0) return primary;
+  if (survivor === undefined && isNewCluster({ epoch, synchronousReplicas })) return primary;
   const lost = [...new Set([primary, ...synchronousReplicas])].filter((name) => !hasData(name));
   if (survivor !== undefined && mode === 'hot' && synchronousReplicas.every(hasData)) {
     const absent = [survivor, ...synchronousReplicas].find((name) => !members.includes(name));

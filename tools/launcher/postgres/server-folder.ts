@@ -1,19 +1,13 @@
 import { existsSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
+import type { FolderState } from '#protocols/failover/decide-start.js';
 import type { DataFolders } from '../state/data-folder.js';
 
 /** Number of the last executed clone request. PostgreSQL ignores the file. */
 export const cloneOrderFile = 'clone-order';
 /** PostgreSQL starts as a replica if this file exists, and deletes it at a promotion. */
 export const standbyFile = 'standby.signal';
-
-/** State of a server according to its data folder, which is also readable while the server is stopped. */
-export interface FolderState {
-  readonly exists: boolean;
-  readonly isStandby: boolean;
-  readonly executedCloneOrder: number;
-}
 
 export function serverFolder({ dataFolder }: DataFolders, name: string): string {
   return join(dataFolder, name);

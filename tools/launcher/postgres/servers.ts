@@ -3,13 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import type { DatabaseMember } from '#database/config.js';
 import { readClusterRecord, type ClusterRecord } from '#database/postgres/cluster-record.js';
+import { decideStart, mustBeReplaced, mustBeSetAside } from '#protocols/failover/decide-start.js';
 
 import type { DataFolders } from '../state/data-folder.js';
 import type { PlannedMember } from '../plan/plan.js';
 import type { StateFolder } from '../state/state-folder.js';
 import type { ProcessPlan, StartReason } from '../supervisor/process-supervisor.js';
 import { cloneReplica, writeReplicaSettings } from './clone-replica.js';
-import { decideStart, mustBeReplaced } from '#protocols/failover/decide-start.js';
 import { asSuperuser, isWritable } from './roles.js';
 import { planServer, type ServerSettings } from './server.js';
 import { inspectFolder, serverFolder } from './server-folder.js';
@@ -43,6 +43,7 @@ const watchEveryMs = 100;
 /** Maximum time between two checks of the data folders while the record does not change. */
 const inspectEveryMs = 1_000;
 const failedCloneDelayMs = 500;
+const cloneAfterMs = 3_000;
 const serveEveryMs = 500;
 
 export type PrimaryWork = (primary: DatabaseMember) => Promise<void>;
@@ -160,12 +161,13 @@ export class Servers {
         member,
         record,
         folder: inspectFolder(this.folderOf(member)),
-        reason,
+        hasCrashed: reason === 'died',
         quickDeaths: this.options.quickDeaths(member),
         heldMs: performance.now() - sinceMs,
         liveOthers: this.options.liveOthers(member),
         hasFailover: this.options.hasFailover(),
         primaryForMs: performance.now() - this.named.sinceMs,
+        cloneAfterMs,
       });
       if (decision === 'start') {
         this.follow(member, record);
@@ -175,7 +177,8 @@ export class Servers {
         this.follow(member, this.readRecord());
         return;
       }
-      if (decision === 'wait' && !waiting && member === record.primary) {
+      // Only the start of the shop creates a database, so `create` waits too.
+      if (!waiting && member === record.primary) {
         waiting = true;
         this.options.onLine(`! ${member} is held back until a replica has been promoted`);
       }
@@ -192,8 +195,7 @@ export class Servers {
       await asSuperuser(state, primary.port, async (client) => {
         const answer = await client.query<{ waiting: boolean }>('SELECT pg_is_in_recovery() AS waiting');
         if (answer.rows[0]?.waiting !== false) throw new Error(`${primary.name} is not promoted yet`);
-        const { executedCloneOrder } = inspectFolder(this.folderOf(member));
-        const keepsData = executedCloneOrder < (record.setAsideOrders?.[member] ?? 0);
+        const keepsData = mustBeSetAside(member, record, inspectFolder(this.folderOf(member)));
         const aside = await cloneReplica({
           client,
           primary,

@@ -1,6 +1,7 @@
 import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { memberName, serverName, sharedCluster } from '#contract/database/cluster-names.js';
 import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
+import { relyOnPrimary } from '#protocols/failover/protection.js';
 
 import { Failure } from '#client/failure.js';
 import type { DataFolders } from '../state/data-folder.js';
@@ -110,7 +111,8 @@ async function startAlone(context: DatabaseContext, cluster: PlannedCluster): Pr
   // Replicas of an earlier run miss the writes of this run, so none can be promoted until one has caught up.
   const recordPath = recordPathOf(state.clusterRecordPath, name);
   const record = readClusterRecord(recordPath);
-  if (record !== undefined) writeClusterRecord(recordPath, { ...record, synchronousReplicas: [member] });
+  if (record !== undefined)
+    writeClusterRecord(recordPath, { ...record, synchronousReplicas: relyOnPrimary(record) });
   const server = { ...settingsOf(context, cluster), alone: true, name: serverName(name), member, port };
   await supervisor.start([planServer(folders, server)]);
   await retrySetUp(() => createDatabases(state, port, databases));

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { serverReportSchema } from '#contract/database/schemas.js';
 import { ClusterForTest } from '../cluster-for-test.js';
 import { believedEpoch, FailoverForTest } from '../database-failover-for-test.js';
 
@@ -24,15 +25,18 @@ it('the cluster begins anew in a later epoch, after all servers have lost their 
   await failover.operator.failOver(undefined);
   await cluster.loseData();
   const { operator } = failover;
-  expect(await operator.ordersOf('postgres-1', false)).toMatch(/epoch=2\n[^]*create=no/);
-  expect(await operator.ordersOf('postgres-2', false)).toMatch(/epoch=3\n[^]*create=yes/);
-  expect(await operator.ordersOf('postgres-1', false)).toMatch(/epoch=3\n[^]*create=yes/);
+  const empty = serverReportSchema.parse({ data: 'no' });
+  expect(await operator.ordersOf('postgres-1', empty)).toMatch(/epoch=2\n[^]*create=no/);
+  expect(await operator.ordersOf('postgres-2', empty)).toMatch(/epoch=3\n[^]*create=yes/);
+  expect(await operator.ordersOf('postgres-1', empty)).toMatch(/epoch=3\n[^]*create=yes/);
 
   await cluster.startAnew();
   const { primary } = await failover.sees('a primary', (view) => view.epoch === 3 && view.primary !== null);
   expect(primary).toBe('postgres-2');
   expect(await believedEpoch(cluster, 'postgres-2')).toBe(3);
-  expect(await operator.ordersOf('postgres-2', true)).toMatch(/epoch=3\n[^]*create=no/);
+  expect(await operator.ordersOf('postgres-2', serverReportSchema.parse({}))).toMatch(
+    /epoch=3\n[^]*create=no/,
+  );
   await cluster.startServer('postgres-1');
   await cluster.streams('postgres-1');
   // The next promotion continues the numbers.

@@ -1,6 +1,6 @@
 import { timings, type Action, type Memory, type SynchronousMode } from '#protocols/failover/cluster.js';
 import type { Failover } from '#protocols/failover/failover.js';
-import { selectMode } from '#protocols/failover/synchronous-set.js';
+import { selectMode } from '#protocols/failover/protection.js';
 import type { Mail } from './mail.js';
 import type { SimulatedServer } from './server.js';
 

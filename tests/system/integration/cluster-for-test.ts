@@ -137,8 +137,8 @@ export class ClusterForTest {
   }
 
   /** Prepares the data folder of a stopped server, as before its start. */
-  prepare(name: string): Promise<void> {
-    return this.server(name).prepare();
+  prepare(name: string, stopped?: AbortSignal): Promise<void> {
+    return this.server(name).prepare(stopped);
   }
 
   /** With SIGKILL. */

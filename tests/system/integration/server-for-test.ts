@@ -11,8 +11,8 @@ export class ServerForTest {
 
   constructor(private readonly plan: ProcessPlan) {}
 
-  async prepare(): Promise<void> {
-    await this.plan.beforeStart?.('first', new AbortController().signal);
+  async prepare(stopped = new AbortController().signal): Promise<void> {
+    await this.plan.beforeStart?.('first', stopped);
   }
 
   async start(): Promise<void> {

@@ -1,7 +1,8 @@
-import { execFile } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chownSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { text } from 'node:stream/consumers';
 import type { Client } from 'pg';
 
 import type { Address } from '#database/config.js';
@@ -10,6 +11,7 @@ import { primaryConninfo, slotOf } from '#database/postgres/replication-names.js
 import { errorCode } from '#client/error-code.js';
 import type { DataFolders } from '../state/data-folder.js';
 import { deleteGuarded } from '../state/deletion/guard.js';
+import { killGroup } from '../system/freeze-tree.js';
 import type { SystemUser } from '../system/system-user.js';
 import { serverEnvironment } from './server.js';
 import { cloneOrderFile, moveAside, standbyFile } from './server-folder.js';
@@ -81,15 +83,27 @@ async function takeBaseBackup(
     '--no-password',
   ];
   stopped.throwIfAborted();
-  const backup = promisify(execFile)(join(postgres.folder, 'bin/pg_basebackup'), args, {
+  const backup = spawn(join(postgres.folder, 'bin/pg_basebackup'), args, {
     cwd: dataFolder,
     env: serverEnvironment(folders),
+    stdio: ['ignore', 'ignore', 'pipe'],
+    // A process group, because the child that streams the WAL would outlive a killed pg_basebackup.
+    detached: true,
     ...(user && { uid: user.uid, gid: user.gid }),
   });
-  // The `signal` option of execFile would reject at once, while pg_basebackup may still be writing to the folder.
-  const kill = (): boolean => backup.child.kill('SIGKILL');
+  const kill = (): void => {
+    if (backup.pid !== undefined) killGroup(backup.pid);
+  };
+  backup.once('exit', kill);
   stopped.addEventListener('abort', kill);
-  await backup.finally(() => stopped.removeEventListener('abort', kill));
+  try {
+    // After `close`, no process writes to the folder any more.
+    const [errors] = await Promise.all([text(backup.stderr), once(backup, 'close')]);
+    if (backup.exitCode !== 0)
+      throw new Error(errors.trim() || `pg_basebackup ended with ${backup.signalCode}`);
+  } finally {
+    stopped.removeEventListener('abort', kill);
+  }
 }
 
 const duplicateObject = '42710';
@@ -135,7 +149,7 @@ export function writeReplicaSettings(
   writeServerFile(path, `${lines.join('\n')}\n`, user);
 }
 
-function writeServerFile(path: string, text: string, user: SystemUser | undefined): void {
-  writeFileSync(path, text, { mode: 0o600 });
+function writeServerFile(path: string, content: string, user: SystemUser | undefined): void {
+  writeFileSync(path, content, { mode: 0o600 });
   if (user) chownSync(path, user.uid, user.gid);
 }

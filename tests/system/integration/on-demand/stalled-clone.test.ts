@@ -34,6 +34,20 @@ it('a clone opens with all writes, although its source has crashed before its fi
   expect(await ordersOfClone()).toEqual([{ sku: 'mug' }]);
 });
 
+it('a cancelled clone leaves no process that streams the log', () =>
+  cluster.at('postgres-1', async (client) => {
+    const streams = async (): Promise<boolean> =>
+      (await client.query('SELECT FROM pg_replication_slots WHERE active')).rows.length > 0;
+    await client.query("CREATE TABLE ballast AS SELECT repeat('x', 1000) FROM generate_series(1, 50000)");
+    cluster.changeRecord({ cloneOrders: { 'postgres-2': 2 } });
+    const stopping = new AbortController();
+    const cloning = cluster.prepare('postgres-2', stopping.signal).finally(() => stopping.abort());
+    while (!stopping.signal.aborted) if (await streams()) stopping.abort();
+    await cloning;
+    await waitUntil('the end of the stream', deadlineMs, async () => !(await streams()) || undefined);
+    expect(readdirSync(cluster.dataFolder)).not.toContain('postgres-2.unfinished');
+  }));
+
 it('a replica that never finishes its start is cloned again', async () => {
   // Neither the clone nor its source has the log with which the clone begins.
   const log = path.join(cluster.dataFolder, 'postgres-2/pg_wal');

@@ -1,85 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { noSending, timings, type Memory, type Seen } from './cluster.js';
-import { Failover, type Decision } from './failover.js';
-
-const memory: Memory = {
-  epoch: 1,
-  primary: 'a',
-  phase: 'steady',
-  mode: 'hot',
-  synchronous: 'none',
-  synchronousReplicas: [],
-  cloneOrders: {},
-};
+import { timings, type Memory, type Seen } from './cluster.js';
+import { keepsForAll, primary, replica, Watched } from './failover-for-test.js';
 
 const { leaseMs, marginMs, returnMs, stuckMs, strayMs } = timings;
-
-/** Failover that receives simulated states of its members every 50 ms. */
-class Watched {
-  nowMs = 0;
-  failover = new Failover(['a', 'b', 'c'], memory, 0);
-  private readonly told = new Map<string, Partial<Seen>>();
-  private readonly rejecting = new Set<string>();
-
-  start(change: Partial<Memory>): void {
-    this.failover = new Failover(['a', 'b', 'c'], { ...memory, ...change }, this.nowMs);
-  }
-
-  /** Sets the state of a member from now on; undefined: no response. */
-  says(name: string, what: Partial<Seen> | 'rejects' | undefined): void {
-    if (what === 'rejects') this.rejecting.add(name);
-    else if (what === undefined) this.told.delete(name);
-    else this.told.set(name, { ...this.told.get(name), ...what });
-  }
-
-  /** Advances the time, and renews the lease if allowed. Stops at a rejection, or at a decision to be recorded. */
-  pass(forMs: number, renews = true): Decision<Memory> {
-    const untilMs = this.nowMs + forMs;
-    let decision = this.decide();
-    while (this.nowMs < untilMs && decision.kind === 'act' && decision.refused === undefined) {
-      this.nowMs += 50;
-      if (decision.renew && renews) {
-        this.failover.lease.renewing(this.nowMs);
-        this.failover.renewed(this.failover.memory.epoch, this.nowMs);
-      }
-      decision = this.decide();
-    }
-    return decision;
-  }
-
-  remember(decision: Decision<Memory>): Memory {
-    if (decision.kind !== 'remember')
-      throw new Error(`nothing is to be remembered: ${JSON.stringify(decision)}`);
-    this.failover.remembered(decision.memory, this.nowMs);
-    return decision.memory;
-  }
-
-  private decide(): Decision<Memory> {
-    for (const [name, what] of this.told)
-      this.failover.heard({ ...replica(name), ...what, askedAtMs: this.nowMs });
-    for (const name of this.rejecting) this.failover.rejected(name, this.nowMs);
-    return this.failover.decide(this.nowMs);
-  }
-}
-
-const keepsForAll = { ...noSending, keepsFor: ['a', 'b', 'c'] };
-const primary: Partial<Seen> = { recovering: false, sending: keepsForAll };
-
-function replica(name: string): Seen {
-  return {
-    name,
-    askedAtMs: 0,
-    recovering: true,
-    timeline: 1,
-    lsn: 100n,
-    complete: true,
-    follows: 'a',
-    streaming: true,
-    epoch: 1,
-    readOnly: false,
-    sending: noSending,
-  };
-}
 
 describe('a failover', () => {
   let watched: Watched;
@@ -342,61 +265,5 @@ describe('a failover', () => {
   test('waits for a replica that has only lost its connection to the primary', () => {
     watched.says('c', { streaming: false, lsn: 50n });
     expect(watched.pass(timings.stallMs - 100)).toMatchObject({ kind: 'act', renew: true, actions: [] });
-  });
-});
-
-describe('a replica without progress', () => {
-  const { stallMs, cloneMs } = timings;
-  let watched: Watched;
-
-  beforeEach(() => {
-    watched = new Watched();
-    watched.says('a', primary);
-    watched.says('b', {});
-  });
-
-  test.each<[string, Partial<Seen> | 'rejects']>([
-    ['receives no log', { streaming: false, lsn: 50n }],
-    ['replays no log', { replayed: 50n }],
-    ['never accepts sessions', 'rejects'],
-  ])('is cloned if it %s, and gets more time after each clone', (_, state) => {
-    watched.says('c', state);
-    for (const [order, afterMs] of [
-      [1, stallMs],
-      [2, 2 * stallMs],
-      [3, 4 * stallMs],
-    ] as const) {
-      const sinceMs = watched.nowMs;
-      expect(watched.remember(watched.pass(10 * cloneMs)).cloneOrders).toEqual({ c: order });
-      expect(watched.nowMs - sinceMs).toBe(afterMs);
-    }
-  });
-
-  test.each<[string, Partial<Seen> | undefined]>([
-    ['does not respond', undefined],
-    ['delays its replay on purpose', { replayed: 50n, delayMs: 600_000 }],
-  ])('is not cloned if it %s', (_, state) => {
-    watched.says('c', state);
-    expect(watched.pass(10 * stallMs).kind).toBe('act');
-  });
-
-  test('is not cloned if it rejects sessions, but streams', () => {
-    watched.says('a', { sending: { ...keepsForAll, attached: [{ name: 'c', flushed: 100n }] } });
-    watched.says('c', 'rejects');
-    expect(watched.pass(10 * stallMs).kind).toBe('act');
-  });
-
-  test('is not cloned while it catches up slowly', () => {
-    for (let replayed = 1n; replayed <= 5n; replayed++) {
-      watched.says('c', { replayed });
-      expect(watched.pass(stallMs - 100).kind).toBe('act');
-    }
-  });
-
-  test('is not cloned without a primary, because it may have the only copy of a write', () => {
-    watched.start({ mode: 'cold' });
-    watched.says('a', undefined);
-    watched.says('c', 'rejects');
-    expect(watched.pass(10 * stallMs).kind).toBe('act');
   });
 });

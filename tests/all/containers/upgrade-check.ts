@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { root } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { buildRelease } from '../../system/releases/build-release.js';
 import { lastRelease } from '../../system/releases/read-surface.js';
 import { openCustomer, orderDuring } from '../cluster/order-during.js';
-import { restoreOntoEmptyServers, saveBackup } from './backups.js';
+import { backUp, restore, saveAsFormerly, withBackupFile } from './backups.js';
 import { Containers, type ContainersOptions } from './containers.js';
 import { engineFolder } from './engine.js';
 import { buildFromOutput } from './image.js';
@@ -35,31 +33,26 @@ export async function checkUpgrade(steps: Steps, options: ContainersOptions): Pr
   steps.containers = current;
   try {
     await steps.run('the last release starts', () => former.up());
-    await steps.run(
-      'the upgrade keeps every confirmed order, and the backup from before it opens',
-      async () => {
+    await steps.run('the upgrade keeps every confirmed order, and the backups from before it open', () =>
+      withBackupFile(async (file) => {
         const earlier = await openCustomer(former.url, { usesSession: false });
         assert.equal((await earlier.order()).status, 'CONFIRMED');
-        const archive = saveBackup(former, ['sh', '-c', readBackupCommand()]);
+        await backUp(former, file);
+        saveAsFormerly(former, 'postgres-2', `${file}.tar.gz`);
         const figures = await upgrade(current);
-        await restoreOntoEmptyServers(current, archive);
+        for (const backup of [`${file}.tar.gz`, file]) {
+          await restore(current, backup);
+          await earlier.requireCorrectBooks();
+        }
         await earlier.during(() => waitForReplicas(current), { pauseMs: 250 });
         await earlier.requireCorrectBooks();
         return figures;
-      },
+      }),
     );
   } finally {
     await steps.run('the upgraded shop is removed', () => [current, former].forEach((one) => one.down()));
     works('docker', ['image', 'rm', image], engine.environment);
   }
-}
-
-/** The command that the manual runs in a pod of the last release. A container has the same files. */
-function readBackupCommand(): string {
-  const manual = readFileSync(path.join(root, 'docs/guide/upgrading.md'), 'utf8');
-  const command = /sh -c '(.*pg_basebackup.*)'/.exec(manual)?.[1];
-  assert.ok(command !== undefined);
-  return command;
 }
 
 async function upgrade(containers: Containers): Promise<string> {

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
@@ -105,23 +106,12 @@ describeOnLinux('a database server of the chart (needs Linux)', () => {
     await server.admits('postgres', 'first-of-postgres');
   });
 
-  it('refuses to start empty after the loss of its data, and starts with a restored backup', async () => {
-    server.ask("CREATE TABLE orders AS SELECT 'mug' AS sku");
-    expect(await server.backup('save', 'backup')).toBe(0);
-    expect(await server.backup('restore', 'backup')).toBe(1);
-    await server.says('has data, which a restore never replaces');
+  it('refuses to start empty after the loss of its data', async () => {
     await server.stop();
     server.loseData();
-    server.setPassword('first', 'after-the-loss');
     await server.start();
     await server.says('refuses to start with an empty database');
-
-    server.write('scratch/empty', '');
-    expect(await server.backup('restore', 'empty')).toBe(1);
-    expect(await server.logIn('first', 'after-the-loss')).toBe('ECONNREFUSED');
-    expect(await server.backup('restore', 'backup')).toBe(0);
-    await server.admits('first', 'after-the-loss');
-    expect(server.ask('TABLE orders')).toBe('mug');
+    expect(await server.logIn('postgres', 'first-of-postgres')).toBe('ECONNREFUSED');
   });
 });
 
@@ -200,10 +190,8 @@ describeOnLinux('a member of a cluster (needs Linux)', () => {
       failover.record = { ...failover.record, create: 'yes' };
       await server.start(address);
       await server.says('has its roles');
-      expect(await server.backup('save', 'backup', address)).toBe(0);
       await server.stop();
-      other.write('scratch/backup', server.read('scratch/backup'));
-      expect(await other.backup('restore', 'backup')).toBe(0);
+      execFileSync('cp', ['-a', server.inVolume('shop'), other.inVolume('shop')]);
       await other.start();
       await other.admits('first', 'of-first');
       server.portOfOther = other.port;

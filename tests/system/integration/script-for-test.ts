@@ -12,6 +12,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { describeServer, type ContainerServer } from '#backup/containers/container-shop.js';
+import { Shell } from '#backup/shell.js';
 import { prepareDataFolders, type DataFolders } from '#launcher/state/data-folder.js';
 import { findFreePorts } from '#launcher/system/ports.js';
 import { openStateFolder } from '#launcher/state/state-folder.js';
@@ -41,17 +43,13 @@ export class ScriptForTest {
     for (const name of ['script', 'mounted/database', 'mounted/secrets', 'scratch'])
       mkdirSync(path.join(this.folder, name), { recursive: true });
     copyFileSync(script, path.join(this.folder, 'script/server.sh'));
-    copyFileSync(
-      path.join(path.dirname(script), 'postgres-backup.sh'),
-      path.join(this.folder, 'script/backup.sh'),
-    );
     const { user } = this.folders;
     if (user) chownSync(path.join(this.folder, 'scratch'), user.uid, user.gid);
   }
 
   /** @param failover address of the database failover, for a member of a cluster */
-  async start(failover?: string): Promise<void> {
-    [this.port = 0] = this.place ? [this.place.port] : await findFreePorts(1);
+  async start(failover?: string, port = this.place?.port): Promise<void> {
+    [this.port = 0] = port ? [port] : await findFreePorts(1);
     const settings = [
       `port=${this.port}`,
       'listen_addresses=127.0.0.1',
@@ -78,12 +76,18 @@ export class ScriptForTest {
     await new Promise((resolve) => child.once('close', resolve));
   }
 
-  /** Runs backup.sh with a file as its output or input. @returns the exit code */
-  async backup(command: 'save' | 'restore', file: string, failover?: string): Promise<unknown> {
-    const redirect = command === 'save' ? '>' : '<';
-    const line = `bash "$0" ${command} ${redirect} "$TMPDIR/${file}"`;
-    const child = this.bash(['-c', line, path.join(this.folder, 'script/backup.sh')], failover);
-    return new Promise((resolve) => child.once('close', resolve));
+  /** The running script, as `backup` and `restore` reach it in a container. */
+  asContainer(failover?: string): ContainerServer {
+    const spawnOptions = this.spawnOptions(failover);
+    const name = spawnOptions.env.MEMBER;
+    const server = {
+      name,
+      shell: new Shell({ name, spawnOptions }),
+      folder: spawnOptions.env.PGDATA,
+      script: path.join(this.folder, 'script/server.sh'),
+      restart: () => this.stop().then(() => this.start(failover, this.port)),
+    };
+    return describeServer(server, spawnOptions.env.TMPDIR);
   }
 
   /** As a new pod without a volume has it. The server must be stopped. */
@@ -110,15 +114,19 @@ export class ScriptForTest {
   }
 
   private run(args: readonly string[], failover?: string): ChildProcess {
-    return this.bash([path.join(this.folder, 'script/server.sh'), ...args], failover);
+    const words = [path.join(this.folder, 'script/server.sh'), ...args];
+    const child = spawn('bash', words, { ...this.spawnOptions(failover), stdio: ['ignore', 'pipe', 'pipe'] });
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (text: Buffer) => (this.output += text.toString()));
+    return child;
   }
 
-  private bash(args: readonly string[], failover?: string): ChildProcess {
+  private spawnOptions(failover?: string) {
     const { dataFolder, postgres, user } = this.folders;
     const programs = [path.join(postgres.folder, 'bin'), '/usr/bin', '/bin'];
     const pair = `postgres-1=127.0.0.1:${this.port},postgres-2=127.0.0.1:${this.portOfOther}`;
     const { name = 'postgres-1', members = pair } = this.place ?? {};
-    const child = spawn('bash', args, {
+    return {
       cwd: dataFolder,
       env: {
         PATH: programs.join(':'),
@@ -131,12 +139,8 @@ export class ScriptForTest {
         PGPORT: String(this.port),
         TMPDIR: path.join(this.folder, 'scratch'),
       },
-      stdio: ['ignore', 'pipe', 'pipe'],
       ...(user && { uid: user.uid, gid: user.gid }),
-    });
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (text: Buffer) => (this.output += text.toString()));
-    return child;
+    };
   }
 
   /** Replaced atomically, like a file in a volume. */
@@ -144,10 +148,6 @@ export class ScriptForTest {
     const place = path.join(this.folder, file);
     writeFileSync(`${place}.new`, text, { mode: 0o644 });
     renameSync(`${place}.new`, place);
-  }
-
-  read(file: string): Buffer {
-    return readFileSync(path.join(this.folder, file));
   }
 
   listDatabases(...names: string[]): void {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 
 import { deleteFolderGuarded } from './deletion/guard.js';
 import { unfinishedEnding } from './deletion/inspect-folder.js';
-import { updateIdentity, writeFileAtomically } from './state-files.js';
+import { updateIdentity, writeFileDurably } from './state-files.js';
 import { dataFolderOf, type StateFolder } from './state-folder.js';
 
 export const evolveFile = 'data/evolve.json';
@@ -57,7 +57,7 @@ export function replaceData(
     mkdirSync(join(prepared, folder), { recursive: true, mode: 0o700 });
   for (const [path, text] of Object.entries(files))
     if (path === evolveFile || isDataSecret(path.replace(/^secrets\//, '')))
-      writeFileAtomically(join(prepared, path), text, 0o600);
+      writeFileDurably(join(prepared, path), text, 0o600);
   execFileSync('sync', ['-f', prepared]);
   renameSync(prepared, replacementOf(state));
   return finishReplacement(state);

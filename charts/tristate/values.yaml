@@ -337,11 +337,12 @@ pods:
     readiness: { periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 3 }
   # Other settings for single workloads, for example {redis: {nodeSelector: {disk: ssd}}}.
   overrides:
-    # A replica copies all data before its first start. A restart of a busy server costs more than patience.
-    # With replicas, the readiness probe runs every 10 s, unless you change its periodSeconds. An installed probe stays.
+    # A server starts only after its clone or a restore, which a restart would end, so its start has no limit in practice.
+    # A restart of a busy server costs more than patience.
+    # With replicas, the readiness probe runs every 10 s, unless you change its periodSeconds.
     postgres:
       probes:
-        startup: { failureThreshold: 300 }
+        startup: { failureThreshold: 100000000 }
         liveness: { timeoutSeconds: 5, failureThreshold: 12 }
         readiness: { timeoutSeconds: 5 }
 
@@ -406,9 +407,10 @@ persistence:
   retainOnUninstall: true
 
 # true: an upgrade to a later stage carries the data to the databases of that stage, in a Job. Writes fail meanwhile, and
-# the former databases stay read-only. false: stages 8 and 10 open databases of their own.
+# the former databases stay read-only. A change of the stage that cannot carry the data is refused. false: each stage opens
+# its own databases as they are, without the customers and orders of the former stage.
 evolve:
-  enabled: false
+  enabled: true
   # Stage before the upgrade, for tools that cannot look into the cluster, such as Argo CD. 0: none.
   fromStage: 0
 

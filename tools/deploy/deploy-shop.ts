@@ -11,6 +11,7 @@ import { mappingOf, mergeValues, overlay, valueAt, type Mapping } from '#launche
 import { readOwnValues } from '#launcher/plan/values/own-values.js';
 import { readSchema } from '#launcher/plan/values/schema.js';
 import { planAddress } from './address.js';
+import { listWarnings } from './chart-warnings.js';
 import { kindCluster, minikubeCluster, type Cluster } from './clusters.js';
 import { confirmShop } from './confirm-order.js';
 import { loopbackProxies } from './engine.js';
@@ -19,7 +20,7 @@ import { TreeImage } from './image.js';
 import { listNextSteps } from './next-steps.js';
 import { helmOptions, type DeployOptions } from './options.js';
 import { fillInTags, pendingTags, type Tags } from './program-tags.js';
-import { previewUpgrade, rollOut } from './roll-out.js';
+import { applyChart, previewUpgrade, rollOut } from './roll-out.js';
 import { mirroredImages, pullForNodes } from './server-images.js';
 import { Shell, type Words } from './shell.js';
 import { checkValues, isSmall, startCluster } from './start-cluster.js';
@@ -103,6 +104,8 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
     const change = {
       ...mirrored,
       ...exposed,
+      // The permission to leave customers behind applies to one run, and not to each later change of the stage.
+      ...(valueAt(installed, 'evolve.enabled') === false && { 'evolve.enabled': true }),
       ...(await changeOf(options, found && release, installed, values, tags)),
     };
     return release.upgradeCommand([...helmOptions(options), ...asHelmOptions(change, given, cluster.folder)]);
@@ -120,8 +123,9 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
     if (loopbackProxies(process.env).length > 0) await pullForNodes(shell, cluster, manifest);
     await rollOut(shell, release, { ...preview, manifest }, cluster.folder);
   }
-  await shell.run('apply the chart', await upgradeTo(tags));
-  if (shell.isDryRun) return;
+  await applyChart(shell, release, await upgradeTo(tags), preview?.hook);
+  const warnings = listWarnings(preview?.notes ?? '');
+  if (shell.isDryRun) return warnings.forEach((warning) => shell.progress.line(warning));
 
   const versions = describeVersions(installed, await finishRollout(shell, release, image?.tags));
   if (
@@ -135,7 +139,7 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
   const address = await confirmShop(shell, cluster.context, url);
   const summary = `The shop is open on ${cluster.tool}, after ${shell.progress.elapsed()}.`;
   const nextSteps = await listNextSteps(shell, cluster, options, values, address);
-  shell.progress.line(['', summary, ...versions, '', ...nextSteps].join('\n'));
+  shell.progress.line(['', summary, ...versions, ...warnings, '', ...nextSteps].join('\n'));
 }
 
 /** Checks the values first, so that a mistake in them does not cost the shop. */

@@ -13,6 +13,8 @@ import { BrokenPod, waitForPods } from './wait-for-pods.js';
 /** What Helm would apply, and what the cluster has now. */
 interface Preview {
   readonly manifest: string;
+  /** The rendered NOTES.txt. */
+  readonly notes: string;
   /** The name of a Job that must run before any workload changes. */
   readonly hook: string | undefined;
   /** False under Helm 3, and under Helm 4 for a release that Helm 3 has installed. */
@@ -25,6 +27,7 @@ interface Preview {
 /** The parts of Helm's dry run that deploy reads. */
 interface DryRun {
   readonly manifest: string;
+  readonly info?: { notes?: string };
   readonly hooks?: readonly { name: string; events: string[] }[];
   readonly apply_method?: string;
 }
@@ -40,6 +43,7 @@ export async function previewUpgrade(
   const dryRun = [...upgrade, '--disable-openapi-validation', '--dry-run=server'];
   const {
     manifest,
+    info,
     hooks,
     apply_method: applyMethod,
   } = await shell.progress
@@ -51,6 +55,7 @@ export async function previewUpgrade(
     });
   return {
     manifest,
+    notes: info?.notes ?? '',
     hook: hooks?.find(({ events }) => events.includes('pre-upgrade'))?.name,
     appliesOnServer: applyMethod === 'ssa',
     recorded: isInstalled ? await release.readManifest() : '',
@@ -96,6 +101,20 @@ export async function rollOut(
       throw new Failure(lines.join('\n'), { cause });
     }
   }
+}
+
+/** Runs Helm's upgrade. @param hook the Job that runs first, whose failure Helm reports without its reason */
+export async function applyChart(
+  shell: Shell,
+  release: HelmRelease,
+  upgrade: Words,
+  hook: string | undefined,
+): Promise<void> {
+  await shell.run(hook ? 'carry the data along, and apply the chart' : 'apply the chart', upgrade).catch(async (cause: Error) => {
+    const log = hook && (await shell.tryRead(release.kubectl('logs', `job/${hook}`, '--tail', '1')));
+    if (!log || cause.message.includes(log.trim())) throw cause;
+    throw new Failure(`${cause.message}\nThe log of ${hook} ends with:\n${log.trim()}`, { cause });
+  });
 }
 
 /** The arguments of kubectl that change a workload, and the content of the file that they name. */

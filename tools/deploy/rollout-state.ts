@@ -14,7 +14,7 @@ interface Metadata {
 export interface Workload {
   kind: 'StatefulSet' | 'Deployment';
   metadata: Metadata;
-  spec: { replicas: number; template: { spec: PodSpec } };
+  spec: { replicas: number; template: { spec: PodSpec }; updateStrategy?: { rollingUpdate?: { partition?: number } } };
   status: {
     observedGeneration?: number;
     updatedReplicas?: number;
@@ -66,6 +66,9 @@ export const componentOf = ({ metadata }: KubernetesObject): string =>
 export const imagesOf = ({ containers }: PodSpec): string => containers.map(({ image }) => image).join(' ');
 const isObserved = ({ metadata, status }: Workload): boolean =>
   status.observedGeneration === metadata.generation;
+/** True for a single PostgreSQL server without a volume, whose pod Kubernetes does not replace. */
+const keepsPods = ({ spec }: Workload): boolean =>
+  spec.replicas === 1 && spec.updateStrategy?.rollingUpdate?.partition === 1;
 
 /** Returns the state of each pod, and the components whose pods are not all ready in the wanted version. */
 export function rolloutState(objects: readonly KubernetesObject[]): {
@@ -85,7 +88,7 @@ export function rolloutState(objects: readonly KubernetesObject[]): {
     );
   const isComplete = (workload: Workload): boolean =>
     isObserved(workload) &&
-    (workload.status.updatedReplicas ?? 0) === workload.spec.replicas &&
+    (keepsPods(workload) || (workload.status.updatedReplicas ?? 0) === workload.spec.replicas) &&
     pods.filter(({ component }) => component === componentOf(workload)).length === workload.spec.replicas;
   const unfinished = new Set([
     ...workloads.filter((workload) => !isComplete(workload)).map(componentOf),
@@ -121,7 +124,7 @@ function podState(pod: Pod, workload: Workload | undefined): PodState {
     return { ...facts, state: 'outdated' };
   const isReady = status.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True');
   const hasRevision = metadata.labels?.['controller-revision-hash'] === workload.status.updateRevision;
-  if (hasRevision && images === imagesOf(workload.spec.template.spec))
+  if (keepsPods(workload) || (hasRevision && images === imagesOf(workload.spec.template.spec)))
     return { ...facts, state: isReady ? 'ready' : 'starting' };
   // A pod that runs is never stuck, because it may only be slow. Without volumes, PostgreSQL takes its data with it, so its
   // pod is deleted only if it has never run.

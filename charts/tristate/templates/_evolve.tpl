@@ -49,23 +49,29 @@ access to the cluster. Takes $.
 {{- end -}}
 {{- end -}}
 
-{{/* Fails for an upgrade that would leave data behind, although evolve.enabled asks for it. Takes (dict "root" $ "from" DATA "to" DATA). */}}
+{{/* Not empty if this upgrade gives customers, products or orders other databases. Takes $. */}}
+{{- define "tristate.changesDatabases" -}}
+{{- $to := (include "tristate.dataOfValues" .Values | fromJson).databases -}}
+{{- $from := (include "tristate.formerData" . | fromJson).databases | default dict -}}
+{{- if not (deepEqual (merge $from $to) $to) }}yes{{ end -}}
+{{- end -}}
+
+{{/* Fails if the Job cannot carry the data to the new databases. Takes (dict "root" $ "from" DATA "to" DATA). */}}
 {{- define "tristate.checkEvolve" -}}
 {{- $values := .root.Values -}}
+{{- $without := printf "set evolve.enabled=false to open stage %d without the present customers and orders" (int .to.stage) -}}
+{{- if ne (len .from.databases) (len .to.databases) -}}
+{{- fail (printf "the StatefulSet of account, inventory or order is missing, so the databases of the shop are unknown: first upgrade with the values of stage %d, or %s" (int .from.stage) $without) -}}
+{{- end -}}
+{{- if gt (int .from.stage) (int .to.stage) -}}
+{{- fail (printf "data cannot move back from stage %d to stage %d: keep the stage, or %s" (int .from.stage) (int .to.stage) $without) -}}
+{{- end -}}
+{{- if or .from.hasSeveralClusters (include "tristate.isSeparate" .root) $values.postgres.external.databases -}}
+{{- $advice := ternary "keep the stage" "keep all databases in their cluster, with postgres.layout=shared and without postgres.external.databases" (hasKey .from "hasSeveralClusters") -}}
+{{- fail (printf "the chart copies only within one PostgreSQL cluster, and the data of stage %d would move to other servers at stage %d: %s, or %s" (int .from.stage) (int .to.stage) $advice $without) -}}
+{{- end -}}
 {{- if hasKey $values.services "evolve" -}}
-{{- fail "evolve.enabled is true, and its Job would share the labels of services.evolve: give that service another name" -}}
-{{- end -}}
-{{- if and (gt (int .from.stage) (int .to.stage)) (not (deepEqual .from.databases .to.databases)) -}}
-{{- fail (printf "evolve.enabled is true, but data cannot move back from stage %d to stage %d: set evolve.enabled to false to open the databases of stage %[2]d as they are" (int .from.stage) (int .to.stage)) -}}
-{{- end -}}
-{{- $crossesServers := or .from.hasSeveralClusters (include "tristate.isSeparate" .root) $values.postgres.external.databases -}}
-{{- if and $crossesServers (not (deepEqual .from.databases .to.databases)) -}}
-{{- $advice := ternary "keep the stage, or set evolve.enabled to false to begin the new stage without customers and orders" "keep all databases in their cluster, with postgres.layout=shared and without postgres.external.databases" (hasKey .from "hasSeveralClusters") -}}
-{{- fail (printf "evolve.enabled is true, but its Job copies only within one PostgreSQL cluster, and the data of stage %d would move to other servers at stage %d: %s" (int .from.stage) (int .to.stage) $advice) -}}
-{{- end -}}
-{{- $leavesNode := and (eq (int .from.stage) 1) (eq $values.postgres.placement "apart") (eq (int $values.postgres.replicas) 0) -}}
-{{- if and $leavesNode $values.postgres.enabled (not $values.persistence.enabled) -}}
-{{- fail "evolve.enabled is true, but the PostgreSQL server of stage 1 has no volume, and would lose its data when its pod is replaced: move the release onto volumes first (docs/guide/kubernetes.md), or go to a stage with replicas" -}}
+{{- fail "the Job that carries the data would share the labels of services.evolve: give that service another name" -}}
 {{- end -}}
 {{- end -}}
 

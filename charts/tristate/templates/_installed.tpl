@@ -5,8 +5,13 @@ Decisions that depend on what the cluster has already. Their parameters are obje
 
 {{/* Bytes of a quantity such as 2Gi. Takes the text. */}}
 {{- define "tristate.bytes" -}}
+{{- include "tristate.quantity" (list . 1) -}}
+{{- end -}}
+
+{{/* A quantity such as 2Gi or 500m, times a factor, as a whole number. Takes (list TEXT FACTOR). */}}
+{{- define "tristate.quantity" -}}
 {{- $factors := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{- mulf (regexFind "^[0-9.]+" .) (get $factors (regexFind "[A-Za-z]*$" .)) | ceil | int64 -}}
+{{- mulf (regexFind "^[0-9.]+" (first .)) (get $factors (regexFind "[A-Za-z]*$" (first .))) (last .) | ceil | int64 -}}
 {{- end -}}
 
 {{/*
@@ -17,7 +22,7 @@ change of a StatefulSet's volumes, after Helm has changed other objects. Takes (
 {{- $wanted := .root.Values.persistence -}}
 {{- $claim := dig "spec" "volumeClaimTemplates" list .installed | first | default dict -}}
 {{- if and .installed $wanted.enabled (not $claim) -}}
-persistence.enabled is true, but release {{ .root.Release.Name }} was installed without volumes, and Kubernetes cannot add them: set persistence.enabled to false, or follow "Move a release onto volumes" in docs/guide/kubernetes.md
+persistence.enabled is true, but release {{ .root.Release.Name }} was installed without volumes, and Kubernetes cannot add them: set persistence.enabled to false, or run `{{ include "tristate.moveToVolumes" .root }}`
 {{- else if and $claim (not $wanted.enabled) -}}
 persistence.enabled is false, but release {{ .root.Release.Name }} was installed with volumes, and Kubernetes cannot remove them: set persistence.enabled to true
 {{- else if $claim -}}
@@ -67,9 +72,10 @@ volumes that a removed release of this name has left, by their component.
 {{- $removed = append $removed $statefulSet.metadata.name -}}
 {{- end -}}
 {{- end -}}
-{{- if and $root.installedClusters (ne $layout $wanted) -}}
+{{- $changesLayout := and $root.clusters (ne $layout $wanted) -}}
+{{- if and $root.installedClusters $changesLayout -}}
 release {{ $release }} has its data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, or install a second release for a new shop in the layout {{ $wanted }} (docs/reference/kubernetes.md)
-{{- else if and $former (ne $layout $wanted) -}}
+{{- else if and $former $changesLayout -}}
 an earlier release {{ $release }} has left volumes with data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, choose another release name, or delete the volumes with `kubectl delete pvc --selector app.kubernetes.io/instance={{ $release }}`
 {{- else if $removed -}}
 this upgrade would remove PostgreSQL clusters together with their data, because they have no volumes that outlive them (persistence.enabled and persistence.retainOnUninstall): keep the stage and the services that use them, or give up the data with `kubectl delete statefulset {{ join " " $removed }}`

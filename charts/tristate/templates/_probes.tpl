@@ -18,13 +18,3 @@ and the handler as YAML.
   {{- end }}
 {{- end -}}
 {{- end -}}
-
-{{/*
-Not empty if the PostgreSQL pods get the probes that need less CPU time. Other probes restart a server, which without a
-volume loses the data of a single server, and can lose the latest writes of a primary. So installed servers keep their
-probes, and so do servers that Argo CD may have installed. Takes $.
-*/}}
-{{- define "tristate.hasCheapPostgresProbes" -}}
-{{- $isNewOrCheap := or (not .installedClusters) (toJson .installedClusters | contains "exec pg_isready") -}}
-{{- if and $isNewOrCheap (include "tristate.isReplicated" .) (not .Values.secrets.existingKeys) }}yes{{ end -}}
-{{- end -}}

@@ -42,7 +42,7 @@ wants texts, and with the global values applied. It also sets .clusters (see _cl
 {{- $_ := set $settings "load" (set (deepCopy $settings.load) "terminationGracePeriodSeconds" (max 120 $pods.terminationGracePeriodSeconds)) -}}
 {{- /* An exec probe is expensive, and no traffic depends on the readiness of a server with replicas. */ -}}
 {{- $hasDefaultPeriod := eq (dig "probes" "readiness" "periodSeconds" 0 $pods | int) (int $defaults.values.pods.probes.readiness.periodSeconds) -}}
-{{- if and (include "tristate.hasCheapPostgresProbes" .) $hasDefaultPeriod (not (dig "postgres" "probes" "readiness" "periodSeconds" 0 $pods.overrides)) -}}
+{{- if and (include "tristate.isReplicated" .) $hasDefaultPeriod (not (dig "postgres" "probes" "readiness" "periodSeconds" 0 $pods.overrides)) -}}
 {{- $_ := set $settings "postgres" (mergeOverwrite (deepCopy $settings.postgres) (dict "probes" (dict "readiness" (dict "periodSeconds" 10)))) -}}
 {{- end -}}
 {{- range $component := without (keys .clusters) "postgres" -}}

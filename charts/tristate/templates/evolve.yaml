@@ -3,11 +3,10 @@
 Carries the data to the databases of a later stage. As a hook, the Job runs before Helm changes any object: if it
 fails, the former stage stays. So it cannot use the new Secret and NetworkPolicies, and brings its own.
 */}}
-{{- $from := and .Values.evolve.enabled (include "tristate.formerData" . | fromJson) -}}
-{{- if $from -}}
+{{- if and .Values.evolve.enabled (include "tristate.changesDatabases" .) -}}
+{{- $from := include "tristate.formerData" . | fromJson -}}
 {{- $to := include "tristate.dataOfValues" .Values | fromJson -}}
 {{- include "tristate.checkEvolve" (dict "root" . "from" $from "to" $to) -}}
-{{- if not (deepEqual $from.databases $to.databases) -}}
 {{- $context := dict "root" . "component" "evolve" -}}
 {{- $postgres := .Values.postgres -}}
 {{- $created := ternary (splitList " " (include "tristate.databases" .)) list $postgres.enabled -}}
@@ -107,7 +106,7 @@ spec:
               {{- range $role := $roles }}
               {{- $own := get $postgres.external.credentials $role | default (dict "secret" $secret "key" (printf "%s.password" $role)) }}
               {{- if not $own.secret }}
-              {{- fail (printf "evolve.enabled is true, and the Job reads the database %[1]s: keep postgres.external.credentials.%[1]s for this upgrade" $role) }}
+              {{- fail (printf "the Job that carries the data reads the database %[1]s: keep postgres.external.credentials.%[1]s for this upgrade" $role) }}
               {{- end }}
               - secret:
                   name: {{ quote $own.secret }}
@@ -121,5 +120,4 @@ spec:
             secretName: {{ quote . }}
             defaultMode: 0440
         {{- end }}
-{{- end }}
 {{- end }}

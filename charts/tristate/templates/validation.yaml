@@ -120,19 +120,17 @@
 {{- if ge (int .Values.pods.preStopSeconds) (int .Values.pods.terminationGracePeriodSeconds) -}}
 {{- fail "pods.preStopSeconds must be below pods.terminationGracePeriodSeconds: otherwise pods are killed while they serve requests" -}}
 {{- end -}}
-{{- if .Values.postgres.enabled -}}
 {{- $installed := values .installedClusters | first | default dict -}}
 {{- $volumes := dict -}}
-{{- if and .Values.persistence.enabled (not $installed) -}}
+{{- if and .clusters .Values.persistence.enabled (not $installed) -}}
 {{- $found := lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" | default dict -}}
 {{- $volumes = include "tristate.ofClusters" (dict "root" . "found" $found) | fromJson -}}
 {{- end -}}
 {{- with include "tristate.clusterRefusal" (dict "root" . "volumes" $volumes) -}}
 {{- fail . -}}
 {{- end -}}
-{{- with include "tristate.volumeRefusal" (dict "root" . "installed" $installed) -}}
+{{- with and .clusters (include "tristate.volumeRefusal" (dict "root" . "installed" $installed)) -}}
 {{- fail . -}}
-{{- end -}}
 {{- end -}}
 {{- $needsVolumes := and .Values.persistence.enabled (or .Values.postgres.enabled (gt (int .Values.store.replicas) 0)) -}}
 {{- if and $needsVolumes .Values.persistence.checkStorageClass (not .installedKeeper) -}}

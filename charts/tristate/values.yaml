@@ -286,10 +286,10 @@ fullnameOverride: ''
 secrets:
   existingKeys: ''
   # separate: only the account service holds the key that signs the tokens of users. shared: all services with users
-  # hold it. auto: as the Secret in the cluster has it, and separate for a new one. A change ends all log-ins.
+  # hold it. auto: separate, unless an upgrade finds shared keys in the cluster. A change ends all log-ins.
   keyLayout: auto
   existingDatabase: ''
-  # Password of Redis, in the key `password`. Empty: generated for the bundled Redis, unless existingKeys is set.
+  # Password of Redis, in the key `password`. Empty: the bundled Redis has `redis-password` of existingKeys, or a generated one.
   existingRedis: ''
   # Password of your own etcd, in the key `password`. Empty: it needs no login.
   existingStore: ''

@@ -13,7 +13,12 @@ export interface PodEvent {
 export interface Pull {
   readonly isRunning: boolean;
   readonly failures: number;
+  /** True if the pod has so many events that Kubernetes drops further ones. The other two fields may then be out of date. */
+  readonly isMuted: boolean;
 }
+
+/** After this many events of one pod, the kubelet of Kubernetes 1.30 and 1.31 reports only one in five minutes. */
+const maxReportedEvents = 25;
 
 /** True for the problems that end when a further pull succeeds. */
 export const isPullProblem = (problem: string | undefined): boolean =>
@@ -26,5 +31,6 @@ export function pullOf(pod: PodState, events: readonly PodEvent[]): Pull {
   const countOf = (matches: (event: PodEvent) => boolean): number =>
     own.filter(matches).reduce((sum, { count = 1 }) => sum + count, 0);
   const failures = countOf(({ message }) => message?.startsWith('Failed to pull image') === true);
-  return { isRunning: countOf(({ reason }) => reason === 'Pulling') > failures, failures };
+  const isMuted = countOf(() => true) >= maxReportedEvents;
+  return { isRunning: countOf(({ reason }) => reason === 'Pulling') > failures, failures, isMuted };
 }

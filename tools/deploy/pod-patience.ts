@@ -18,6 +18,8 @@ const maxBackOffMs = 300_000;
 
 export class PodPatience {
   private readonly firstProblems = new Map<string, { restarts: number; atMs: number }>();
+  /** By pod: when its events were first seen to be muted. */
+  private readonly mutedAtMs = new Map<string, number>();
   private pullSeenAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param isInTurn true if only one workload is being replaced */
@@ -37,7 +39,7 @@ export class PodPatience {
 
   isBroken({ uid, state, problem, restarts }: PodState, nowMs: number, pull: Pull): boolean {
     if (state !== 'starting' || problem === undefined) return false;
-    if (isPullProblem(problem)) return !pull.isRunning && pull.failures >= maxPullFailures;
+    if (isPullProblem(problem)) return this.cannotPull(uid, nowMs, pull);
     if (this.isInTurn && restarts >= maxRestartsInTurn) return true;
     const known = this.firstProblems.get(uid);
     const mayLackServer =
@@ -48,5 +50,14 @@ export class PodPatience {
       : (known ?? { restarts, atMs: nowMs });
     this.firstProblems.set(uid, first);
     return restarts - first.restarts >= maxRestarts || nowMs - first.atMs > maxProblemMs;
+  }
+
+  private cannotPull(uid: string, nowMs: number, { isRunning, failures, isMuted }: Pull): boolean {
+    if (!isRunning && failures >= maxPullFailures) return true;
+    if (!isMuted) return false;
+    // Further failures are not reported, so the time counts instead.
+    const sinceMs = this.mutedAtMs.get(uid) ?? nowMs;
+    this.mutedAtMs.set(uid, sinceMs);
+    return nowMs - sinceMs > maxBackOffMs;
   }
 }

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
+import { refuseEmptiedCluster } from './emptied-cluster.js';
 import { ofRelease, type HelmRelease } from './helm-release.js';
 import { isPullProblem, mayPull, pullOf, type PodEvent } from './image-pulls.js';
 import { PodPatience, timeoutMinutes } from './pod-patience.js';
@@ -14,6 +15,8 @@ import type { Shell } from './shell.js';
 
 /** Each poll costs kubectl almost half a second of CPU time, which the starting pods need. */
 const pollIntervalMs = 4_000;
+/** The search for emptied servers calls kubectl once for each server, so it runs only in each n-th poll. */
+const pollsPerSearch = 5;
 
 /** A pod crashes again and again, or cannot be created. */
 export class BrokenPod extends Failure {}
@@ -27,7 +30,7 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
   const list = release.kubectl('get', 'statefulsets,deployments,pods', '--selector', selector);
   const patience = new PodPatience(performance.now(), workload !== undefined);
   return shell.progress.step(`wait for ${workload ? componentOf(workload) : 'all pods'}`, async (report) => {
-    for (;;) {
+    for (let poll = 1; ; poll += 1) {
       // This command returns at the end of the rollout, and does not poll. But it does not notice a broken pod.
       if (workload)
         await shell.tryRead(
@@ -54,6 +57,8 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
         `${pulls}${pods.filter(({ state }) => state === 'ready').length} of ${pods.length} updated and ready; ${unfinished.join(', ')}`,
       );
       const broken = pods.find((pod) => patience.isBroken(pod, nowMs, pullOf(pod, events)));
+      // Services crash without their database, so the emptied servers are the cause to name.
+      if (broken !== undefined || poll % pollsPerSearch === 0) await refuseEmptiedCluster(shell, release, pods);
       if (broken !== undefined) throw await explain(shell, release, broken);
       if (patience.isOver(nowMs))
         throw new Failure(

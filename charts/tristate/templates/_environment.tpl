@@ -104,7 +104,7 @@ Environment of a process, in the order of tools/launcher/servers/services.ts; a 
 {{- with $values.redis.sentinels -}}
 {{- $plain = append $plain (list "TRISTATE_REDIS_SENTINELS" (join "," .)) -}}
 {{- end -}}
-{{- if include "tristate.redisSecret" .root -}}
+{{- if include "tristate.redisPassword" .root | fromJson -}}
 {{- $plain = append $plain (list "TRISTATE_REDIS_PASSWORD_FILE" "/run/tristate/redis/password") -}}
 {{- end -}}
 {{- if and $values.redis.externalUrl $values.redis.caSecret -}}
@@ -178,10 +178,16 @@ Environment of a process, in the order of tools/launcher/servers/services.ts; a 
 {{- with .turnSeconds -}}
 {{- $plain = append $plain (list "TRISTATE_MAX_TURN_WAIT_SECONDS" (toString .)) -}}
 {{- end -}}
+{{- $withReferences := list "TRISTATE_NAME" "TRISTATE_ADVERTISED_HOST" "TRISTATE_CALL_ADDRESS" -}}
 {{- range $plain }}
-- name: {{ index . 0 }}
-  value: {{ index . 1 | quote }}
+- name: {{ first . }}
+  value: {{ ternary (last .) (include "tristate.literal" (toString (last .))) (has (first .) $withReferences) | quote }}
 {{- end }}
+{{- end -}}
+
+{{/* A text that reaches a container as it is. Kubernetes would expand $(NAME), and reads $$ as $. */}}
+{{- define "tristate.literal" -}}
+{{- ternary (replace "$" "$$" .) . (regexMatch `\$[($]` .) -}}
 {{- end -}}
 
 {{/*
@@ -197,8 +203,7 @@ the same name. Takes (dict "root" $ "service" NAME).
 {{- end -}}
 {{- range $name, $value := $values.env -}}
 {{- if not (has $name $secrets) -}}
-{{- /* Kubernetes would expand $(NAME). */ -}}
-{{- $list = append $list (dict "name" $name "value" (include "tristate.text" $value | replace "$" "$$")) -}}
+{{- $list = append $list (dict "name" $name "value" (include "tristate.text" $value | include "tristate.literal")) -}}
 {{- end -}}
 {{- end -}}
 {{- $secret := printf "%s-%s-env" (include "tristate.fullname" .root) .service -}}

@@ -35,5 +35,5 @@ secrets.existingKeys, never sees what is installed. Takes (dict "root" $ "instal
 {{- if or $usesEtcd .root.Values.secrets.existingKeys -}}
 {{- $default = "/tristate/" -}}
 {{- end -}}
-{{- coalesce .root.Values.store.prefix (get $variables "TRISTATE_STORE_PREFIX") $default -}}
+{{- coalesce .root.Values.store.prefix (get $variables "TRISTATE_STORE_PREFIX" | replace "$$" "$") $default -}}
 {{- end -}}

@@ -1,25 +1,26 @@
-{{/*
-`separate` or `shared`: see secrets.keyLayout. With `auto` an installed release keeps its layout, because a change ends
-all log-ins and sessions. Takes (dict "root" $ "found" DATA), with the data of the Secret in the cluster.
-*/}}
-{{- define "tristate.keyLayoutOf" -}}
-{{- $secrets := .root.Values.secrets -}}
-{{- $isNew := not (or $secrets.existingKeys (hasKey .found "token-key")) -}}
-{{- if has .root.Values.secrets.keyLayout (list "separate" "shared") -}}
-{{- $secrets.keyLayout -}}
-{{- else -}}
-{{- ternary "separate" "shared" (or $isNew (hasKey .found "session-key")) -}}
+{{/* The data of the Secret with the keys, as the cluster has it; {} if there is none, or no access to it. Takes $. */}}
+{{- define "tristate.installedKeys" -}}
+{{- if not (hasKey . "installedKeys") -}}
+{{- $_ := set . "installedKeys" (dig "data" dict (lookup "v1" "Secret" .Release.Namespace (include "tristate.keysSecret" .) | default dict)) -}}
 {{- end -}}
+{{- toJson .installedKeys -}}
 {{- end -}}
 
+{{/*
+`separate` or `shared`: see secrets.keyLayout. With `auto` the keys are shared only if an installed release is seen to have
+such keys, because a change ends all log-ins and sessions. Takes $.
+*/}}
 {{- define "tristate.keyLayout" -}}
 {{- if not (hasKey . "keyLayout") -}}
-{{- $found := dig "data" dict (lookup "v1" "Secret" .Release.Namespace (include "tristate.keysSecret" .) | default dict) -}}
-{{- $layout := include "tristate.keyLayoutOf" (dict "root" . "found" $found) -}}
+{{- $found := include "tristate.installedKeys" . | fromJson -}}
+{{- $layout := .Values.secrets.keyLayout -}}
+{{- if eq $layout "auto" -}}
+{{- $layout = ternary "shared" "separate" (and .Release.IsUpgrade (hasKey $found "token-key") (not (hasKey $found "session-key"))) -}}
+{{- end -}}
 {{- if and .Values.secrets.existingKeys $found (eq $layout "separate") -}}
 {{- range $key := list "token-public-key" "session-key" "admin-token-hash" -}}
 {{- if not (hasKey $found $key) -}}
-{{- fail (printf "the Secret %s has no %s: add it as `tristate secrets` prints it, or set secrets.keyLayout to shared" $.Values.secrets.existingKeys $key) -}}
+{{- fail (printf "the Secret %s has no %s: give it the keys that `tristate secrets` prints (\"Separate the keys\" in docs/reference/kubernetes.md)" $.Values.secrets.existingKeys $key) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

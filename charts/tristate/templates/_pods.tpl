@@ -174,19 +174,38 @@ projected:
 {{- end -}}
 
 {{/*
-Name of the Secret with the password of Redis, or nothing. The chart generates none beside secrets.existingKeys, because
-Argo CD would generate another password at each sync. Takes $.
+The place of the password of Redis, as JSON: {secret, key, isGenerated}; {} if no Redis demands a password. Argo CD would
+generate another password at each sync, so it comes from secrets.existingKeys, unless that Secret is seen to lack it. Takes $.
 */}}
-{{- define "tristate.redisSecret" -}}
-{{- if and (include "tristate.redisUrl" .) .Values.secrets.existingRedis -}}
-{{ .Values.secrets.existingRedis }}
-{{- else if and .Values.redis.enabled (not .Values.redis.externalUrl) (not .Values.secrets.existingKeys) -}}
-{{ include "tristate.fullname" . }}-redis
+{{- define "tristate.redisPassword" -}}
+{{- $secrets := .Values.secrets -}}
+{{- $place := dict -}}
+{{- if and (include "tristate.redisUrl" .) $secrets.existingRedis -}}
+{{- $place = dict "secret" $secrets.existingRedis "key" "password" -}}
+{{- else if and .Values.redis.enabled (not .Values.redis.externalUrl) -}}
+{{- $found := and $secrets.existingKeys (include "tristate.installedKeys" . | fromJson) -}}
+{{- if and $secrets.existingKeys (or (not $found) (hasKey $found "redis-password")) -}}
+{{- $place = dict "secret" $secrets.existingKeys "key" "redis-password" -}}
+{{- else -}}
+{{- $place = dict "secret" (printf "%s-redis" (include "tristate.fullname" .)) "key" "password" "isGenerated" true -}}
 {{- end -}}
+{{- end -}}
+{{- toJson $place -}}
+{{- end -}}
+
+{{/* Source of a volume with all keys of a Secret, or with one key as the file `password`. Takes (dict "secret" NAME "key" KEY). */}}
+{{- define "tristate.secretSource" -}}
+secretName: {{ quote .secret }}
+defaultMode: 0440
+{{- with .key }}
+items:
+  - key: {{ . }}
+    path: password
+{{- end }}
 {{- end -}}
 
 {{/*
-Secrets with which a service reaches Redis, and servers outside of the chart, as YAML: a list of {name, secret, mountPath}. Only
+Secrets with which a service reaches Redis, and servers outside of the chart, as YAML: a list of {name, secret, key, mountPath}. Only
 inventory and added services use Redis. Takes (dict "root" $ "service" NAME "role" ROLE).
 */}}
 {{- define "tristate.externalSecrets" -}}
@@ -196,8 +215,8 @@ inventory and added services use Redis. Takes (dict "root" $ "service" NAME "rol
 {{- if and .role (not $values.postgres.enabled) $external.tls.caSecret }}
 - { name: database-ca, secret: {{ $external.tls.caSecret | quote }}, mountPath: /run/tristate/database-ca }
 {{- end }}
-{{- with and $usesRedis (include "tristate.redisSecret" .root) }}
-- { name: redis, secret: {{ quote . }}, mountPath: /run/tristate/redis }
+{{- with and $usesRedis (include "tristate.redisPassword" .root | fromJson) }}
+- { name: redis, secret: {{ quote .secret }}, key: {{ .key }}, mountPath: /run/tristate/redis }
 {{- end }}
 {{- if and $usesRedis $values.redis.caSecret }}
 - { name: redis-ca, secret: {{ $values.redis.caSecret | quote }}, mountPath: /run/tristate/redis-ca }

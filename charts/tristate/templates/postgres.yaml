@@ -38,6 +38,10 @@ metadata:
 data:
   # A file instead of environment variables: a stage with more databases does not restart the servers.
   databases: {{ join " " $databases | quote }}
+  {{- /* `helm upgrade --force` replaces this object, so it must repeat the key of remember-data.yaml. */}}
+  {{- with include "tristate.hadData" (dict "root" . "name" $name) }}
+  had-data: {{ quote . }}
+  {{- end }}
   server.sh: |
     {{- .Files.Get "files/postgres-server.sh" | trim | nindent 4 }}
   backup.sh: |

@@ -2,7 +2,6 @@
 {{- if and .Values.redis.enabled (not .Values.redis.externalUrl) }}
 {{- $context := dict "root" . "component" "redis" }}
 {{- $name := printf "%s-redis" (include "tristate.fullname" .) }}
-{{- $secret := include "tristate.redisSecret" . }}
 ---
 apiVersion: v1
 kind: Service
@@ -50,12 +49,8 @@ spec:
         - name: redis
           image: {{ .Values.images.redis }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          {{- if $secret }}
           # Redis has no option for a password file, and overwrites its command line when it starts.
           command: [sh, -ec, 'password=$(cat /run/tristate/redis/password); exec redis-server "$@" --requirepass "$password"', sh]
-          {{- else }}
-          command: [redis-server]
-          {{- end }}
           args:
             - --bind
             - '*'
@@ -85,18 +80,13 @@ spec:
           volumeMounts:
             - name: scratch
               mountPath: /data
-            {{- if $secret }}
             - name: redis
               mountPath: /run/tristate/redis
               readOnly: true
-            {{- end }}
       volumes:
-        {{- with $secret }}
         - name: redis
           secret:
-            secretName: {{ quote . }}
-            defaultMode: 0440
-        {{- end }}
+            {{- include "tristate.secretSource" (include "tristate.redisPassword" . | fromJson) | nindent 12 }}
         - name: scratch
           {{- include "tristate.scratch" . | nindent 10 }}
 {{- end }}

@@ -1,13 +1,13 @@
 {{- include "tristate.prepareValues" . -}}
 {{/*
 A PostgreSQL cluster that had data must not start empty. Pods and volumes can all be lost together, so this fact is kept
-in the cluster's ConfigMap, as the key `had-data`. Helm cannot know when the data exists, so a Job adds the key, and no
-upgrade or rollback removes it. The Job is no hook, because Helm would wait for it. The next upgrade removes these objects.
+in the cluster's ConfigMap, as the key `had-data`. Helm cannot know when the data exists, so a Job adds the key, and each
+upgrade repeats it. The Job is no hook of Helm, which would wait for it. The next upgrade removes these objects.
 */}}
 {{- $names := list -}}
 {{- range $component, $_ := .clusters -}}
 {{- $name := include "tristate.statefulSetName" (dict "root" $ "service" $component) -}}
-{{- if not (dig "data" "had-data" "" (lookup "v1" "ConfigMap" $.Release.Namespace $name | default dict)) -}}
+{{- if not (include "tristate.hadData" (dict "root" $ "name" $name)) -}}
 {{- $names = append $names $name -}}
 {{- end -}}
 {{- end -}}
@@ -22,8 +22,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}
-  labels:
-    {{- include "tristate.labels" $context | nindent 4 }}
+  {{- include "tristate.rememberDataMetadata" $context | nindent 2 }}
 automountServiceAccountToken: false
 {{- end }}
 ---
@@ -31,8 +30,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}
-  labels:
-    {{- include "tristate.labels" $context | nindent 4 }}
+  {{- include "tristate.rememberDataMetadata" $context | nindent 2 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: {{ toJson $names }}, verbs: [get] }
   - { apiGroups: [''], resources: [configmaps], resourceNames: {{ toJson $names }}, verbs: [patch] }
@@ -41,8 +39,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}
-  labels:
-    {{- include "tristate.labels" $context | nindent 4 }}
+  {{- include "tristate.rememberDataMetadata" $context | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ $context.serviceAccount | quote }}, namespace: {{ .Release.Namespace | quote }} }
@@ -53,8 +50,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ $name }}
-  labels:
-    {{- include "tristate.labels" $context | nindent 4 }}
+  {{- include "tristate.rememberDataMetadata" $context | nindent 2 }}
 spec:
   podSelector:
     matchLabels:
@@ -70,12 +66,25 @@ kind: Job
 metadata:
   # The pod of a Job cannot change, so another pod needs another name.
   name: {{ $name }}-{{ sha256sum $pod | trunc 8 }}
-  labels:
-    {{- include "tristate.labels" $context | nindent 4 }}
+  {{- include "tristate.rememberDataMetadata" $context | nindent 2 }}
 spec:
   template:
     {{- $pod | nindent 4 }}
 {{- end }}
+
+{{/* The value of the key in the cluster, or nothing. Takes (dict "root" $ "name" NAME), with the name of the ConfigMap. */}}
+{{- define "tristate.hadData" -}}
+{{- dig "data" "had-data" "" (lookup "v1" "ConfigMap" .root.Release.Namespace .name | default dict) -}}
+{{- end -}}
+
+{{/* Argo CD never sees the key, and renders these objects at each sync. As its hooks, they exist only during the sync. */}}
+{{- define "tristate.rememberDataMetadata" -}}
+labels:
+  {{- include "tristate.labels" . | nindent 2 }}
+annotations:
+  argocd.argoproj.io/hook: Sync
+  argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded,HookFailed
+{{- end -}}
 
 {{- define "tristate.rememberDataPod" -}}
 metadata:

@@ -8,7 +8,11 @@ keys.
 {{- $context := dict "root" . "component" "" -}}
 {{- $fullname := include "tristate.fullname" . -}}
 {{- if not .Values.secrets.existingKeys }}
-{{- $found := dig "data" dict (lookup "v1" "Secret" .Release.Namespace (printf "%s-keys" $fullname) | default dict) }}
+{{- $found := include "tristate.installedKeys" . | fromJson }}
+{{- /* Under shared keys, the services that only verify tokens have held token-key. It must not go on signing. */}}
+{{- if and (eq (include "tristate.keyLayout" .) "separate") (not (hasKey $found "session-key")) }}
+{{- $found = omit $found "token-key" }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Secret
@@ -58,7 +62,8 @@ data:
   {{ $role }}.password: {{ include "tristate.password" (dict "root" $root "role" $role) | quote }}
   {{- end }}
 {{- end }}
-{{- with and (not .Values.secrets.existingRedis) (include "tristate.redisSecret" .) }}
+{{- $redis := include "tristate.redisPassword" . | fromJson }}
+{{- with and $redis.isGenerated $redis.secret }}
 {{- $found := dig "data" dict (lookup "v1" "Secret" $root.Release.Namespace . | default dict) }}
 ---
 apiVersion: v1

@@ -144,8 +144,7 @@ spec:
         {{- range $externalSecrets }}
         - name: {{ .name }}
           secret:
-            secretName: {{ .secret | quote }}
-            defaultMode: 0440
+            {{- include "tristate.secretSource" . | nindent 12 }}
         {{- end }}
         {{- with $root.Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -61,6 +61,9 @@
 {{- if and (eq (int .Values.postgres.replicas) 0) (gt (int (index $services "database-failover").replicas) 0) -}}
 {{- fail (printf "services.database-failover.replicas is %d, but there is no replica to promote: set it to 0, or postgres.replicas above 0" (int (index $services "database-failover").replicas)) -}}
 {{- end -}}
+{{- with regexFind `:(9|1[0-79]|2[0-9])([.-][^/]*)?$` (.Values.images.postgres | splitList "@" | first) -}}
+{{- fail (printf "images.postgres is %s, but the servers' settings and data folder need PostgreSQL 18: choose an image of that version, such as postgres:18" $.Values.images.postgres) -}}
+{{- end -}}
 {{- if .Values.postgres.external.host -}}
 {{- fail "postgres.external.host is set, but postgres.enabled is true: set postgres.enabled to false to use that database" -}}
 {{- end -}}

@@ -198,7 +198,7 @@ export class ChartChecks {
       // Stage 4 keeps only this server.
       if ((await findPrimary()) !== 'postgres-1')
         await tristate('database', 'failover', '--to', 'postgres-1');
-      await upgrade(chartFolder, ...overlayOf(stage));
+      await upgrade(chartFolder, ...overlayOf(stage), '--set', 'evolve.enabled=false');
       await tristate('order');
       await rollback();
       await tristate('order');
@@ -208,7 +208,7 @@ export class ChartChecks {
   /** In a release of its own, since the later stages must have no data yet. */
   private async evolve(): Promise<string> {
     await uninstall();
-    await installRelease(chartFolder, ...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
+    await installRelease(chartFolder, ...overlayOf('04-load-balancer'));
     const customer = await openCustomer(await findUrl());
     const figures: string[] = [];
     for (const stage of ['08-database-split', '10-services']) {

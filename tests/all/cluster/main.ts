@@ -13,6 +13,7 @@ import { ChartChecks } from './chart-checks.js';
 import type { Check, Target, Tool } from './check.js';
 import { enter, findObstacle, isInEngine, withClosedEngine } from './closed-engine.js';
 import { checkDeployLoop } from './deploy-loop-check.js';
+import { checkDeployStages } from './deploy-stages-check.js';
 import { checkDeployUnderOrders } from './deploy-under-orders-check.js';
 import {
   clusterName,
@@ -127,6 +128,11 @@ function selectChecks(
     () => checkDeployUnderOrders(target, repeat ?? 1),
     asUser,
   ];
+  const stages: Check = [
+    'deploy stages: the customers of a single server without a volume reach stages 8 and 10',
+    () => checkDeployStages(target),
+    asUser,
+  ];
   const unkind: Check = [
     'unkind deploy: late images, umask 077, Helm 3, and the deletion of the namespace',
     () => checkUnkindDeploy(target),
@@ -138,7 +144,7 @@ function selectChecks(
     asUser,
   ];
   const ofChart = new ChartChecks(target).all();
-  const all = [...(minikube ? [] : [...ofChart, underOrders, unkind]), loop, tutorial];
+  const all = [...(minikube ? [] : [...ofChart, underOrders, stages, unkind]), loop, tutorial];
   const matches = patterns.flatMap((pattern) => findMatches(all, pattern, command));
   const byDefault = minikube ? [tutorial] : all;
   const chosen = patterns.length === 0 ? [...byDefault] : matches;

@@ -92,6 +92,7 @@ const clusterRows: Row[] = [
   ['autoscaler', 8.5, '^an autoscaler'],
   ['upgrade', 18, '^orders of the last release'],
   ['deploy-under-orders', 16, '^deploy under orders'],
+  ['deploy-stages', 12, '^deploy stages'],
   ['unkind-deploy', 20, '^unkind deploy'],
   ['restore', 14, '^persistence: .*restore'],
   ['storage', 19, '^persistence: data', '^a second sync', '^a PostgreSQL like'],

@@ -35,8 +35,7 @@ export function addSecrets(program: Command): void {
       'after',
       '\nEach call prints new random values. Create the Secrets once, before the release:\n\n' +
         '  npx tristate secrets --release shop | kubectl create --filename -\n\n' +
-        'and set secrets.existingKeys to shop-keys, secrets.existingDatabase to shop-database,\n' +
-        'and secrets.keyLayout to separate.\n' +
+        'and set secrets.existingKeys to shop-keys, and secrets.existingDatabase to shop-database.\n' +
         'New database passwords are used without a restart:\n\n' +
         '  npx tristate secrets --release shop --only database | kubectl apply --filename -\n',
     )
@@ -98,6 +97,7 @@ function newKeys(values: Values): Record<string, string> {
     'session-key': newSecret(),
     'admin-token': adminToken,
     'admin-token-hash': createHash('sha256').update(adminToken).digest('hex'),
+    'redis-password': newSecret(),
     ...Object.fromEntries([...serviceKeys].map(([name, key]) => [`${name}.service-key`, key])),
     'callers.json': JSON.stringify(Object.fromEntries(callers)),
   };

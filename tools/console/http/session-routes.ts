@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify';
 import { newSessionSchema, type OpenedSession } from '#contract/console/session.js';
+import { AttemptLimit } from '#service-kit/auth/attempt-limit.js';
 import { bearerOf } from './access.js';
 import { ConsoleProblem } from './console-problem.js';
 import { parse } from './parse.js';
-import { AttemptLimit } from '../sessions/attempt-limit.js';
 import type { Sessions } from '../sessions/sessions.js';
 
 export function serveSessions(app: FastifyInstance, sessions: Sessions): void {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { AttemptLimit } from './attempt-limit.js';
+import { AttemptLimit } from '#service-kit/auth/attempt-limit.js';
 import { Sessions } from './sessions.js';
 
 const minuteMs = 60_000;

@@ -28,6 +28,22 @@ it.each([
   expect(() => read(`A=1\n${line}\n`)).toThrow(/^\.env:2: (?!.*hunter2)/);
 });
 
+it.each([
+  'KEY=-----BEGIN PRIVATE KEY-----\nMC4CAQAwhunter2\n-----END PRIVATE KEY-----\n',
+  'KEY="-----BEGIN PRIVATE KEY-----\r\nMC4CAQAwhunter2\r\n-----END PRIVATE KEY-----"\r\n',
+  'KEY=-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,hunter2\n',
+  'KEY=TUM0Q0FRQXdC\nhunter2AQw==\nB=2',
+  'KEY=TUM0Q0FRQXdC\nhunter2AQwE=\nB=2',
+  'KEY={\n  "token": "hunter2"\n}',
+])('names the second line of the value in %j', (text) => {
+  expect(() => read(text)).toThrow(/^\.env:2: (?!.*hunter2).*KEY in line 1/);
+});
+
+it('reads a value before comments, empty variables, and the lines of other programs', () => {
+  for (const rest of ['# a note\n\nB=', 'export B="x\ny"', 'B = 2', 'API='])
+    expect(read(`KEY=a\n${rest}`)).toBe('a');
+});
+
 it('names both lines of a repeated variable', () => {
   expect(() => read('KEY=a\n\nKEY=b')).toThrow('.env:3: KEY is already set in line 1');
 });

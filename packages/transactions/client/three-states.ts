@@ -28,11 +28,44 @@ export function idempotencyKeyOf({ headers }: FastifyRequest): string {
   throw new Problem('idempotency-key-invalid', undefined, { errors });
 }
 
+export interface ProtocolChoice {
+  readonly protocol: ProtocolName;
+  /**
+   * True if the caller may not begin a transaction with this protocol. `protocol-not-allowed` promises no effect, so a request
+   * whose idempotency key is known must still get the answer of that key.
+   */
+  readonly isRetryOnly: boolean;
+}
+
 /**
  * Returns the protocol of a request. Orders, transfers and the transactions of added services all pass here.
  *
  * @param fallback the shop's default. The operator has chosen it, so everyone may name it.
  * @param allowsUnsafe true if a customer may choose a protocol that can break the invariants
+ * @throws Problem `unknown-protocol`
+ */
+export function chooseProtocol(
+  asked: string | undefined,
+  fallback: ProtocolName,
+  allowsUnsafe = false,
+): ProtocolChoice {
+  const protocol = asked === undefined ? fallback : findName(asked, protocolNames);
+  if (protocol === undefined) {
+    const message = `must be one of ${protocolNames.join(', ')}`;
+    throw new Problem('unknown-protocol', `protocol: ${message}`, {
+      errors: [{ field: 'protocol', message }],
+    });
+  }
+  const isAllowed =
+    !isUnsafeProtocol(protocol) ||
+    protocol === fallback ||
+    allowsUnsafe ||
+    currentScope()?.isOfOperator === true;
+  return { protocol, isRetryOnly: !isAllowed };
+}
+
+/**
+ * As `chooseProtocol`, for a request without an idempotency key.
  * @throws Problem `unknown-protocol` or `protocol-not-allowed`
  */
 export function parseProtocol(
@@ -40,26 +73,17 @@ export function parseProtocol(
   fallback: ProtocolName,
   allowsUnsafe = false,
 ): ProtocolName {
-  if (asked === undefined) return fallback;
-  const protocol = findName(asked, protocolNames);
-  if (protocol === undefined) {
-    const message = `must be one of ${protocolNames.join(', ')}`;
-    throw new Problem('unknown-protocol', `protocol: ${message}`, {
-      errors: [{ field: 'protocol', message }],
-    });
-  }
-  if (
-    !isUnsafeProtocol(protocol) ||
-    protocol === fallback ||
-    allowsUnsafe ||
-    currentScope()?.isOfOperator === true
-  )
-    return protocol;
+  const { protocol, isRetryOnly } = chooseProtocol(asked, fallback, allowsUnsafe);
+  if (isRetryOnly) throw protocolNotAllowed(protocol);
+  return protocol;
+}
+
+export function protocolNotAllowed(protocol: ProtocolName): Problem {
   const message =
     `${protocol} can destroy money and stock. Choose saga, tcc or 2pc, or send this shop's admin token in the header ` +
     `${adminTokenHeader}, as a command with --admin-token-file does. ` +
     'The value orders.allowUnsafeProtocols=true allows it for every customer';
-  throw new Problem('protocol-not-allowed', `Nothing was done: the protocol ${message}`, {
+  return new Problem('protocol-not-allowed', `Nothing was done: the protocol ${message}`, {
     errors: [{ field: 'protocol', message }],
   });
 }

@@ -79,6 +79,8 @@ export class Initiator<Asked, Stored extends Intent, NotStored extends string = 
 export type Begun<Stored> =
   /** The intent has one of the three states. */
   | { result: 'begun'; intent: Stored }
+  /** No effect: the key is new, and the request may only be a retry. */
+  | { result: 'not-allowed' }
   /** The key belongs to a different request. */
   | { result: 'key-reused' }
   /** No effect. The client may use the key again. */
@@ -86,6 +88,8 @@ export type Begun<Stored> =
 
 /** A request with an idempotency key. */
 interface KeyedRequest<Stored> {
+  /** True if the request may get the answer of a known key, but may not begin a transaction. */
+  readonly isRetryOnly: boolean;
   /** The intent that has the key. */
   find(): Promise<Stored | undefined>;
   isRetryOf(known: Stored): boolean;
@@ -100,6 +104,7 @@ export async function beginOnce<Stored extends Intent>(
   // Read first: an insert under a used key would wait for a prepared branch, which has locked that row.
   let known = await request.find();
   if (known === undefined) {
+    if (request.isRetryOnly) return { result: 'not-allowed' };
     const started = await request.start();
     if (started !== 'duplicate') return resultOf(started);
     known = await request.find();

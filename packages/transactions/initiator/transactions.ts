@@ -3,7 +3,7 @@ import { Problem } from '#contract/errors/problem.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { gidPattern, maxBranchesPerTransaction, type Branch } from '../branches/branch.js';
 import { newGid } from '../branches/new-gid.js';
-import { parseProtocol } from '../client/three-states.js';
+import { chooseProtocol, protocolNotAllowed } from '../client/three-states.js';
 import { beginOnce, type Initiator, type Intent } from './initiator.js';
 import type { NewIntent, ServiceIntents, StoredIntent } from './service-intents.js';
 
@@ -54,7 +54,7 @@ export class Transactions {
     const { owner, idempotencyKey, branches } = request;
     if (branches.length === 0 || branches.length > maxBranches)
       throw new Error(`A transaction needs 1 to ${maxBranches} branches, not ${branches.length}`);
-    const protocol = parseProtocol(
+    const { protocol, isRetryOnly } = chooseProtocol(
       request.protocol,
       settings.defaultProtocol,
       settings.allowsUnsafeProtocols,
@@ -63,6 +63,7 @@ export class Transactions {
     const input: unknown = JSON.parse(JSON.stringify(request.input ?? null));
     const deadlineAtMs = Date.now() + settings.deadlineMs;
     const begun = await beginOnce({
+      isRetryOnly,
       find: () => intents.byKey(owner, idempotencyKey),
       // The default protocol can change between a request and its retry.
       isRetryOf: (known) =>
@@ -72,6 +73,7 @@ export class Transactions {
         initiator.start({ id: newGid(), owner, idempotencyKey, input, protocol, branches }, deadlineAtMs),
       resume: (known) => initiator.resume(known, deadlineAtMs),
     });
+    if (begun.result === 'not-allowed') throw protocolNotAllowed(protocol);
     if (begun.result === 'key-reused') throw new Problem('idempotency-key-reused');
     if (begun.result === 'overloaded')
       throw new Problem('too-many-orders', undefined, { retryAfterMs: 1_000 });

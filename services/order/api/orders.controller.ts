@@ -8,7 +8,12 @@ import { paging } from '#contract/openapi/paging.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
 import { Admission } from '#service-kit/overload/admission.js';
-import { idempotencyKeyOf, parseProtocol, threeStates } from '#transactions/client/three-states.js';
+import {
+  chooseProtocol,
+  idempotencyKeyOf,
+  protocolNotAllowed,
+  threeStates,
+} from '#transactions/client/three-states.js';
 import { Orders, type Order } from '../domain/orders.js';
 import { PlaceOrder } from '../domain/place-order.js';
 import { newOrderSchema, orderIdSchema, type orderSchema } from '#contract/order/schemas.js';
@@ -44,7 +49,7 @@ export class OrdersController {
       // Read the header here, so that an invalid body is reported before a missing Idempotency-Key header. The decorator
       // `@IdempotencyKey()` would report the header first.
       idempotencyKey: idempotencyKeyOf(http),
-      protocol: parseProtocol(body.protocol, defaultProtocol, allowsUnsafeProtocols),
+      ...chooseProtocol(body.protocol, defaultProtocol, allowsUnsafeProtocols),
       isDefaultProtocol: body.protocol === undefined,
       items: body.items,
     };
@@ -52,6 +57,7 @@ export class OrdersController {
       () => this.placeOrder.place(request, deadlineAtMs),
       request.protocol,
     );
+    if (placed.result === 'not-allowed') throw protocolNotAllowed(request.protocol);
     if (placed.result === 'key-reused') throw new Problem('idempotency-key-reused');
     if (placed.result === 'overloaded')
       throw new Problem('too-many-orders', undefined, { retryAfterMs: placed.retryAfterMs });

@@ -12,12 +12,16 @@ export interface PlaceOrderRequest {
   readonly protocol: CommitProtocolName;
   /** True if the client has named no protocol. The default can change between a request and its retry. */
   readonly isDefaultProtocol?: boolean;
+  /** True if the client may repeat an order with this protocol, but may not begin one. */
+  readonly isRetryOnly?: boolean;
   readonly items: readonly RequestedItem[];
 }
 
 export type PlaceOrderResult =
   /** The order has one of the three states. */
   | { result: 'placed'; order: Order }
+  /** No effect: the key is new, and the request may only be a retry. */
+  | { result: 'not-allowed' }
   /** The key belongs to a different request. */
   | { result: 'key-reused' }
   /** No effect. The client may use the key again. */
@@ -38,6 +42,7 @@ export class PlaceOrder {
 
   /** Responds by `deadlineAtMs` (epoch milliseconds), if necessary with a PENDING order. */
   async place(request: PlaceOrderRequest, deadlineAtMs: number): Promise<PlaceOrderResult> {
+    if (request.isRetryOnly === true) return this.repeat(request, deadlineAtMs);
     const now = this.nowMs();
     const skus = request.items.map(({ sku }) => sku);
     const prices = await this.prices.quote(skus, now + (deadlineAtMs - now) * quoteShare);
@@ -89,6 +94,7 @@ export class PlaceOrder {
   /** Response to a request with a used key: the same order, in its current state. */
   private async repeat(request: PlaceOrderRequest, deadlineAtMs: number): Promise<PlaceOrderResult> {
     const found = await this.orders.byKey(request.accountId, request.idempotencyKey);
+    if (found === undefined && request.isRetryOnly === true) return { result: 'not-allowed' };
     // A full coordinator has refused the order with this key in the meantime, which has released the key.
     if (found === undefined) return { result: 'overloaded', retryAfterMs: overloadRetryMs };
     const protocols = request.isDefaultProtocol === true ? protocolNames : [request.protocol];

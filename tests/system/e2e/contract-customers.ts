@@ -105,6 +105,29 @@ export function describeCustomers(shop: () => Shop, hasCoordinator: boolean): vo
     expect(await half.latestBalanceMinor()).toBe(maxAmountMinor / 2);
   });
 
+  itIf(hasCoordinator)(
+    'answers a known key of the protocol 3pc, although the retry has no admin token',
+    async () => {
+      const customer = await Customer.open(shop().url, 1_000);
+      for (const [path, request] of [
+        ['/api/orders', { items: [{ sku: skus[1], quantity: 1 }] }],
+        ['/api/transfers', { toAccountId: (await Customer.open(shop().url)).accountId, amountMinor: 1 }],
+      ]) {
+        const [body, key] = [{ ...request, protocol: '3pc' }, { 'idempotency-key': randomUUID() }];
+        const send = (permission) =>
+          waitUntil(`the outcome of ${path}`, 60_000, async () => {
+            const answer = await customer.call('POST', path, { body, headers: { ...key, ...permission } });
+            return [202, 429, 503].includes(answer.status)
+              ? undefined
+              : [answer.status, answer.headers.get('location')];
+          });
+        const first = await send({ 'x-admin-token': shop().adminToken });
+        expect(first[1]).toContain(path);
+        expect(await send({})).toEqual(first);
+      }
+    },
+  );
+
   it(`keeps the invariants under every public field at its limits (seed ${seed})`, async () => {
     const requests = fc.sample(publicRequests(customers.map(({ accountId }) => accountId)), {
       seed,

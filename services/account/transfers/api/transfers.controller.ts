@@ -13,7 +13,12 @@ import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
 import { validationProblem } from '#service-kit/http/validation.js';
 import { Admission } from '#service-kit/overload/admission.js';
-import { IdempotencyKey, parseProtocol, threeStates } from '#transactions/client/three-states.js';
+import {
+  chooseProtocol,
+  IdempotencyKey,
+  protocolNotAllowed,
+  threeStates,
+} from '#transactions/client/three-states.js';
 import { PostgresTransfers } from '../adapters/transfers.js';
 import { SendTransfer } from '../domain/send-transfer.js';
 import type { Transfer } from '../domain/transfers.js';
@@ -39,12 +44,14 @@ export class TransfersController {
   ): Promise<void> {
     const { deadlineMs } = this.config.order;
     const { defaultProtocol, allowsUnsafeProtocols } = this.config.transactions;
+    const { protocol, isRetryOnly } = chooseProtocol(body.protocol, defaultProtocol, allowsUnsafeProtocols);
     const request = {
       fromAccountId: user.accountId,
       toAccountId: body.toAccountId.toLowerCase(),
       amountMinor: body.amountMinor,
       idempotencyKey,
-      askedProtocol: parseProtocol(body.protocol, defaultProtocol, allowsUnsafeProtocols),
+      askedProtocol: protocol,
+      isRetryOnly,
       isDefaultProtocol: body.protocol === undefined,
     };
     const sent = await this.admission.order(
@@ -53,6 +60,7 @@ export class TransfersController {
     );
     if (sent.result === 'own-account')
       throw validationProblem([{ path: ['toAccountId'], message: 'must not be your own account' }]);
+    if (sent.result === 'not-allowed') throw protocolNotAllowed(protocol);
     if (sent.result === 'key-reused') throw new Problem('idempotency-key-reused');
     if (sent.result === 'overloaded')
       throw new Problem('too-many-orders', undefined, { retryAfterMs: 1_000 });

@@ -5,12 +5,16 @@ import type { NewTransfer, Transfer, TransferExecution, Transfers } from './tran
 export interface TransferRequest extends Omit<NewTransfer, 'id' | 'protocol'> {
   /** True if the client has named no protocol. The default can change between a request and its retry. */
   readonly isDefaultProtocol: boolean;
+  /** True if the client may repeat a transfer with this protocol, but may not begin one. */
+  readonly isRetryOnly?: boolean;
 }
 
 export type SendTransferResult =
   /** The transfer has one of the three states. */
   | { result: 'sent'; transfer: Transfer }
   | { result: 'own-account' }
+  /** No effect: the key is new, and the request may only be a retry. */
+  | { result: 'not-allowed' }
   /** The key belongs to a different request. */
   | { result: 'key-reused' }
   /** No effect. The client may use the key again. */
@@ -31,6 +35,7 @@ export class SendTransfer {
     const { transfers, execution } = this;
     const protocol = execution.protocolOf(askedProtocol);
     const begun = await beginOnce({
+      isRetryOnly: request.isRetryOnly === true,
       find: () => transfers.byKey(fromAccountId, idempotencyKey),
       isRetryOf: (known) => isRetryOf(known, request),
       start: () => execution.start({ ...request, id: this.newId(), protocol }, deadlineAtMs),

@@ -25,7 +25,7 @@ export const accountPaths: PathItems = {
       summary: 'Log in: returns a bearer token, valid for 15 minutes',
       body: credentialsSchema,
       answers: { 201: { description: 'The token', schema: tokenSchema } },
-      problems: ['validation-failed', 'wrong-credentials', 'overloaded'],
+      problems: ['validation-failed', 'wrong-credentials', 'too-many-log-ins', 'overloaded'],
     },
   },
   ...transferPaths,

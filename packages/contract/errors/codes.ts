@@ -222,6 +222,11 @@ export const errorCodes = {
     grpc: 'FAILED_PRECONDITION',
     title: 'The Idempotency-Key belongs to a request with another body',
   },
+  'too-many-log-ins': {
+    http: 429,
+    grpc: 'RESOURCE_EXHAUSTED',
+    title: 'Too many log-ins of this owner have failed. Retry after the time in Retry-After.',
+  },
   'too-many-orders': {
     http: 429,
     grpc: 'RESOURCE_EXHAUSTED',

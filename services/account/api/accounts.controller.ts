@@ -1,6 +1,7 @@
-import { Body, Controller, Get, HttpCode, Param, Post, Res, UseGuards } from '@nestjs/common';
-import type { FastifyReply } from 'fastify';
+import { Body, Controller, Get, HttpCode, Param, Post, Req, Res, UseGuards } from '@nestjs/common';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
+import { AttemptLimit } from '#service-kit/auth/attempt-limit.js';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -19,8 +20,12 @@ import {
 
 type AccountView = z.infer<typeof accountSchema>;
 
+const firstStageWithNginx = 4;
+
 @Controller('api')
 export class AccountsController {
+  private readonly limit = new AttemptLimit();
+
   constructor(
     private readonly accounts: PostgresAccounts,
     private readonly tokens: Tokens,
@@ -43,11 +48,16 @@ export class AccountsController {
   @HttpCode(201)
   async logIn(
     @Body({ schema: credentialsSchema }) body: z.infer<typeof credentialsSchema>,
+    @Req() http: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<{ token: string }> {
-    const principal = await logIn(this.accounts, body, this.config.passwordCost, callerLeft(reply));
-    if (principal === 'wrong-credentials') throw new Problem('wrong-credentials');
-    return { token: this.tokens.issue(principal) };
+    const { accounts, limit, config } = this;
+    const request = { ...body, address: this.addressOf(http) };
+    const answer = await logIn({ accounts, limit }, request, config.passwordCost, callerLeft(reply));
+    if (answer.result === 'wrong-credentials') throw new Problem('wrong-credentials');
+    if (answer.result === 'too-many-log-ins')
+      throw new Problem('too-many-log-ins', undefined, { retryAfterMs: answer.retryAfterMs });
+    return { token: this.tokens.issue(answer.principal) };
   }
 
   @Get('accounts/:id')
@@ -61,5 +71,11 @@ export class AccountsController {
     if (account.id !== user.accountId)
       throw new Problem('forbidden', 'This account belongs to another customer');
     return { id: account.id, owner: account.owner, balanceMinor: account.balanceMinor };
+  }
+
+  /** nginx names the client as the last address of X-Forwarded-For. Without nginx, the client could invent that header. */
+  private addressOf({ headers, ip }: FastifyRequest): string {
+    if (this.config.stage < firstStageWithNginx) return ip;
+    return headers['x-forwarded-for']?.toString().split(',').at(-1)?.trim() ?? ip;
   }
 }

@@ -41,6 +41,22 @@ export function describeAccounts(shop: () => Shop): void {
     expect(expectProblem(unknown, 401, 'wrong-credentials')).toEqual(wrong);
   });
 
+  it('limits the failed log-ins of one owner, and admits other customers from the same address', async () => {
+    const { owner } = await Customer.open(shop().url);
+    // Each instance counts by itself, and no stage has more than three. nginx takes the last address of this header.
+    let answer;
+    for (let guess = 0; guess <= 30 && answer?.status !== 429; guess += 1) {
+      const headers = { 'x-forwarded-for': `198.18.0.${guess}, 198.18.1.1` };
+      answer = await guest().call('POST', '/api/tokens', {
+        body: { owner, password: `guess ${guess}` },
+        headers,
+      });
+    }
+    expectProblem(answer, 429, 'too-many-log-ins');
+    expect(Number(answer.headers.get('retry-after'))).toBeLessThanOrEqual(60);
+    expect((await Customer.open(shop().url)).token).toMatch(/\..*\./);
+  });
+
   it('shows an account only to its owner', async () => {
     const owner = await Customer.open(shop().url, 777);
     const other = await Customer.open(shop().url);

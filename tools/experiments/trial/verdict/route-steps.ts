@@ -96,14 +96,7 @@ const routeSteps: Readonly<Record<Route, Readonly<Record<string, Step>>>> = {
   },
   'POST /api/tokens': {
     'the right password': costly(logInRegular),
-    'a wrong password': costly(
-      refuses('wrong-credentials', ({ rich: { account } }) => ({
-        body: {
-          owner: account.owner,
-          password: pick([account.password.toLowerCase(), `${account.password}x`]),
-        },
-      })),
-    ),
+    'a wrong password': costly(guessPassword),
     'an unknown owner': costly(refuses('wrong-credentials', () => ({ body: newCredentials() }))),
   },
   'GET /api/accounts/{id}': {
@@ -337,4 +330,12 @@ async function findOwnProduct(tour: Tour): Promise<void> {
   if (found === undefined) return;
   rich.compareStock(before, 0, found);
   rich.compareStock(found, 0, await rich.lookUp(before.sku));
+}
+
+/** An instance that has seen many guesses refuses further log-ins of that owner, so this uses `poor`, who needs none. */
+async function guessPassword({ visit, route, poor }: Tour): Promise<void> {
+  const { owner, password } = poor.account;
+  const body = { owner, password: pick([password.toLowerCase(), `${password}x`]) };
+  const reply = await poor.ask(route, { body }, 401, 429);
+  visit.expect(reply, reply, { code: reply.status === 401 ? 'wrong-credentials' : 'too-many-log-ins' });
 }

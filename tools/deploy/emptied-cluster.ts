@@ -12,12 +12,16 @@ export async function refuseEmptiedCluster(
   release: HelmRelease,
   pods: readonly PodState[],
 ): Promise<void> {
-  const clusters = new Set(pods.map(({ component }) => component).filter((name) => /(^|-)postgres$/.test(name)));
+  const clusters = new Set(
+    pods.map(({ component }) => component).filter((name) => /(^|-)postgres$/.test(name)),
+  );
   for (const cluster of clusters) {
     const servers = pods.filter(({ component }) => component === cluster);
     if (servers.some(({ state }) => state === 'ready')) continue;
     const answers = await Promise.all(
-      servers.map(({ name }) => shell.tryRead([...release.kubectl('exec', name), '--', 'sh', '-c', isEmptied])),
+      servers.map(({ name }) =>
+        shell.tryRead([...release.kubectl('exec', name), '--', 'sh', '-c', isEmptied]),
+      ),
     );
     // A server that cannot be asked may have the data.
     if (answers.includes(undefined)) continue;

@@ -110,11 +110,13 @@ export async function applyChart(
   upgrade: Words,
   hook: string | undefined,
 ): Promise<void> {
-  await shell.run(hook ? 'carry the data along, and apply the chart' : 'apply the chart', upgrade).catch(async (cause: Error) => {
-    const log = hook && (await shell.tryRead(release.kubectl('logs', `job/${hook}`, '--tail', '1')));
-    if (!log || cause.message.includes(log.trim())) throw cause;
-    throw new Failure(`${cause.message}\nThe log of ${hook} ends with:\n${log.trim()}`, { cause });
-  });
+  await shell
+    .run(hook ? 'carry the data along, and apply the chart' : 'apply the chart', upgrade)
+    .catch(async (cause: Error) => {
+      const log = hook && (await shell.tryRead(release.kubectl('logs', `job/${hook}`, '--tail', '1')));
+      if (!log || cause.message.includes(log.trim())) throw cause;
+      throw new Failure(`${cause.message}\nThe log of ${hook} ends with:\n${log.trim()}`, { cause });
+    });
 }
 
 /** The arguments of kubectl that change a workload, and the content of the file that they name. */

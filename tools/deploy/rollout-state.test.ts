@@ -50,6 +50,13 @@ describe('a rollout', () => {
     });
   });
 
+  it('does not wait for a pod that Kubernetes must not replace', () => {
+    const [workload, pod] = objectsOf('postgres', { version: 'old' });
+    workload.spec.updateStrategy = { rollingUpdate: { partition: 1 } };
+    workload.status.updatedReplicas = 0;
+    expect(rolloutState([workload, pod]).unfinished).toEqual([]);
+  });
+
   it('waits for a missing pod, and for the pod of a removed canary', () => {
     for (const object of objectsOf('account-canary'))
       expect(rolloutState([object]).unfinished).toEqual(['account-canary']);

@@ -14,7 +14,11 @@ interface Metadata {
 export interface Workload {
   kind: 'StatefulSet' | 'Deployment';
   metadata: Metadata;
-  spec: { replicas: number; template: { spec: PodSpec }; updateStrategy?: { rollingUpdate?: { partition?: number } } };
+  spec: {
+    replicas: number;
+    template: { spec: PodSpec };
+    updateStrategy?: { rollingUpdate?: { partition?: number } };
+  };
   status: {
     observedGeneration?: number;
     updatedReplicas?: number;

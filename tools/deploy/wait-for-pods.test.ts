@@ -54,6 +54,18 @@ it.each([
   expect([0, 600_000].map((nowMs) => patience.isBroken(pod, nowMs, pull))).toEqual([isBroken, isBroken]);
 });
 
+it('gives up on an image five minutes after Kubernetes has stopped reporting its pulls', () => {
+  const pod = { uid: 'a', state: 'starting', problem: 'ImagePullBackOff', restarts: 0 };
+  const events = [
+    { reason: 'Pulling', message: 'Pulling image "nginx:0"', count: 3 },
+    { reason: 'Failed', message: 'Failed to pull image "nginx:0": not found', count: 3 },
+    { reason: 'Failed', message: 'Error: ImagePullBackOff', count: 19 },
+  ].map((event) => ({ ...event, involvedObject: { uid: 'a' } }));
+  const patience = new PodPatience(0, false);
+  const verdicts = [0, 300_000, 304_000].map((nowMs) => patience.isBroken(pod, nowMs, pullOf(pod, events)));
+  expect(verdicts).toEqual([false, false, true]);
+});
+
 it.each([
   [
     'a pull with its image',

@@ -58,7 +58,8 @@ export function waitForPods(shell: Shell, release: HelmRelease, workload?: Workl
       );
       const broken = pods.find((pod) => patience.isBroken(pod, nowMs, pullOf(pod, events)));
       // Services crash without their database, so the emptied servers are the cause to name.
-      if (broken !== undefined || poll % pollsPerSearch === 0) await refuseEmptiedCluster(shell, release, pods);
+      if (broken !== undefined || poll % pollsPerSearch === 0)
+        await refuseEmptiedCluster(shell, release, pods);
       if (broken !== undefined) throw await explain(shell, release, broken);
       if (patience.isOver(nowMs))
         throw new Failure(

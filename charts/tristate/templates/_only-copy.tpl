@@ -1,14 +1,19 @@
 {{/* Without a volume, a PostgreSQL server's data ends with its pod. These templates keep an upgrade from replacing the last such pod. */}}
 
 {{/*
-Not empty if a cluster's data is in one pod, and on no volume. A pod that has never run has no data, and may need other
-values to start. Takes (dict "root" $ "name" NAME), with the name of the StatefulSet.
+Not empty unless a cluster's first pod is seen never to have run. Such a pod has no data, and may need other values to start.
+Takes (dict "root" $ "name" NAME), with the name of the StatefulSet.
 */}}
-{{- define "tristate.isOnlyCopy" -}}
-{{- if not (or .root.Values.persistence.enabled (include "tristate.isReplicated" .root)) -}}
+{{- define "tristate.mayHaveData" -}}
 {{- $status := dig "status" dict (lookup "v1" "Pod" .root.Release.Namespace (print .name "-1") | default dict) -}}
 {{- $restarts := dig "restartCount" 0 ($status.containerStatuses | default list | first | default dict) -}}
 {{- if or (ne (get $status "phase") "Pending") $restarts }}yes{{ end -}}
+{{- end -}}
+
+{{/* Not empty if the values keep a cluster's data in one pod, and on no volume. Takes the same. */}}
+{{- define "tristate.isOnlyCopy" -}}
+{{- if not (or .root.Values.persistence.enabled (include "tristate.isReplicated" .root)) -}}
+{{- include "tristate.mayHaveData" . -}}
 {{- end -}}
 {{- end -}}
 
@@ -26,8 +31,9 @@ this upgrade would rename the StatefulSet {{ .installed.metadata.name }} to {{ .
 {{- $change := include "tristate.podDifference" (list "" .pod .installed.spec.template) | trimPrefix "." -}}
 {{- $wanted := add1 $root.Values.postgres.replicas | int -}}
 {{- $running := int .installed.spec.replicas -}}
-{{- if and $change (include "tristate.isOnlyCopy" .) -}}
-this upgrade would replace the pod {{ .name }}-1, because it changes {{ $change }}. That PostgreSQL server has no volume, and no replica would have its data: keep the former stage and values, or first run `{{ $move }}`
+{{- /* New replicas are no way out: Kubernetes replaces the first pod before they are sure to have each order. */ -}}
+{{- if and $change (has 1 (list $wanted $running)) (include "tristate.mayHaveData" .) -}}
+this upgrade would replace the pod {{ .name }}-1, because it changes {{ ternary $change "the number of servers" (eq $wanted $running) }}. That PostgreSQL server has no volume, and would lose the shop's data: keep the former stage and values, or first run `{{ $move }}`
 {{- else if and (gt $running 1) (eq (dig "status" "readyReplicas" 0 .installed | int) 1) -}}
 {{- $firstToGo := ternary (min $wanted $running) (add1 $wanted) (ne $change "") | int -}}
 {{- range $ordinal := untilStep $firstToGo (add1 $running | int) 1 -}}

@@ -1,7 +1,8 @@
-// The hardest case for a change of the stage: a single server without a volume, from an earlier chart, and no option set.
+// Changes of the stage with no option set. The releases without volumes begin with the chart of 0.9.0.
 import assert from 'node:assert/strict';
-import { root } from '../../system/chart/tools.js';
+import type { TestCustomer } from '../../support/customer/test-customer.js';
 import { keptPodsSince } from '../../system/chart/released-chart.js';
+import { root } from '../../system/chart/tools.js';
 import type { Target } from './check.js';
 import { run } from './commands.js';
 import { DeployedShop, shop } from './deployed-shop.js';
@@ -10,37 +11,49 @@ import { findUrl } from './release.js';
 
 export function checkDeployStages(target: Target): Promise<string> {
   return DeployedShop.use(target, async (deployed) => {
-    const useChart = (command: string): Promise<string> =>
-      deployed.run(`rm -rf charts/tristate && (cd '${root}' && ${command} charts/tristate) | tar -x`);
-    const readRevisions = (): Promise<string> => run('helm', 'history', shop, '--namespace', shop);
-    const requireRefusal = async (options: string, reason: RegExp): Promise<void> => {
-      const revisions = await readRevisions();
-      assert.match(await deployed.deploy(options, 1), reason);
-      assert.equal(await readRevisions(), revisions);
-    };
-
-    await useChart(`git archive ${keptPodsSince}`);
-    await deployed.deploy('--stage 1 --set persistence.enabled=false');
-    const customer = await openCustomer(await findUrl(shop));
-    assert.equal((await customer.order()).status, 'CONFIRMED');
-
-    await useChart('tar -c');
+    await installReleased(deployed, 1);
     const replaced = await deployed.replacedBy(async () =>
       assert.match(await deployed.deploy(), /The shop is open.*! Warning: this release has no volumes/s),
     );
     assert.ok(!replaced.includes('postgres-1'), 'the upgrade has replaced the only server');
-    await requireRefusal('--stage 2', /would replace the pod shop-tristate-postgres-1.*move-to-volumes/);
+    for (const stage of [2, 8])
+      await requireRefusal(deployed, stage, /would replace the pod .*move-to-volumes/);
     process.stdout.write('  the only server has kept its pod\n');
 
-    const figures: string[] = [];
-    for (const stage of [8, 10]) {
-      const stop = await orderDuring(customer, () => deployed.deploy(`--stage ${stage}`));
-      await customer.requireCorrectBooks();
-      await deployed.tristate('verify');
-      figures.push(`to stage ${stage}, ${stop}`);
-      process.stdout.write(`  stage ${stage} has the customer's orders\n`);
-    }
-    await requireRefusal('--stage 7', /data cannot move back from stage 10 to stage 7/);
+    await installReleased(deployed, 7);
+    const figures = [await carry(deployed, await openCustomer(await findUrl(shop)), 7, 8)];
+
+    await deployed.deploy('--delete-data --stage 1');
+    figures.push(await carry(deployed, await openCustomer(await findUrl(shop)), 1, 10));
+    await requireRefusal(deployed, 7, /data cannot move back from stage 10 to stage 7/);
     return figures.join('; ');
   });
+}
+
+async function installReleased(deployed: DeployedShop, stage: number): Promise<void> {
+  const useChart = (pack: string): Promise<string> =>
+    deployed.run(`rm -rf charts/tristate && (cd '${root}' && ${pack} charts/tristate) | tar -x`);
+  await useChart(`git archive ${keptPodsSince}`);
+  await deployed.deploy(`--delete-data --stage ${stage} --set persistence.enabled=false`);
+  await useChart('tar -c');
+}
+
+async function carry(
+  deployed: DeployedShop,
+  customer: TestCustomer,
+  from: number,
+  to: number,
+): Promise<string> {
+  const stop = await orderDuring(customer, () => deployed.deploy(`--stage ${to}`));
+  await customer.requireCorrectBooks();
+  await deployed.tristate('verify');
+  process.stdout.write(`  stage ${to} has the orders of stage ${from}\n`);
+  return `from stage ${from} to ${to}, ${stop}`;
+}
+
+async function requireRefusal(deployed: DeployedShop, stage: number, reason: RegExp): Promise<void> {
+  const readRevisions = (): Promise<string> => run('helm', 'history', shop, '--namespace', shop);
+  const revisions = await readRevisions();
+  assert.match(await deployed.deploy(`--stage ${stage}`, 1), reason);
+  assert.equal(await readRevisions(), revisions);
 }

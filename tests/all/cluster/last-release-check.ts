@@ -17,7 +17,7 @@ import { findUrl, installRelease, nodePort, uninstall } from './release.js';
 const lastRelease = '145a338c';
 const deadlineMs = 300_000;
 
-/** A plain upgrade of a release without volumes replaces no database server. The guide then moves it onto volumes. */
+/** A plain upgrade of a release without volumes replaces the database servers in turn. The guide then moves it onto volumes. */
 export async function upgradeLastRelease({ kindCluster }: Target): Promise<string> {
   if (kindCluster === undefined) return skippedOnForeignNodes;
   await uninstall();
@@ -36,7 +36,7 @@ export async function upgradeLastRelease({ kindCluster }: Target): Promise<strin
   const stop = await orderDuring(customer, () =>
     helm('upgrade', 'shop', chartFolder, '--set', nodePort, '--wait', '--timeout', '10m').then(allReady),
   );
-  assert.deepEqual(await replaced(servers), []);
+  assert.equal((await replaced(servers)).length, servers.length);
   assert.doesNotMatch(
     await kubectl('get', 'pods', '--output', 'jsonpath={..image}'),
     new RegExp(lastRelease),

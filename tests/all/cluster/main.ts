@@ -129,7 +129,7 @@ function selectChecks(
     asUser,
   ];
   const stages: Check = [
-    'deploy stages: the customers of a single server without a volume reach stages 8 and 10',
+    'deploy stages: the customers reach stages 8 and 10, or the upgrade is refused',
     () => checkDeployStages(target),
     asUser,
   ];

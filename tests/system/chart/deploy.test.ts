@@ -93,6 +93,20 @@ describe('npm run deploy', () => {
     expect(calls.match(/^(helm|kubectl) (?!.*context kind-test-).*/gm)).toEqual(['helm version --short']);
   });
 
+  it("shows the chart's warnings, and none of its other notes", () => {
+    const notes = 'Place an order.\n\nWarning: no volumes.\n   a command\n\nGoodbye.';
+    writeFileSync(join(outputs, 'preview'), JSON.stringify({ manifest: '', info: { notes } }));
+    const { stdout } = deploy(['--dry-run'], { 'helm upgrade': `cat '${outputs}/preview'` });
+    expect(stdout).toMatch(/\n! Warning: no volumes.\n +a command\n$/);
+  });
+
+  it('leaves customers behind only in the run that asks for it', () => {
+    const replies = { 'helm get values': `echo '{"evolve":{"enabled":false}}'` };
+    const choiceOf = (...args) => deploy(['--dry-run', ...args], replies).stdout.match(/evolve.enabled=\w+/g);
+    expect(choiceOf('--stage', '8')).toEqual(['evolve.enabled=true']);
+    expect(choiceOf('--set', 'evolve.enabled=false')).toEqual(['evolve.enabled=false']);
+  });
+
   it('deletes data only with --delete-data, and only if the values are valid', () => {
     const deletions = (...args) =>
       deploy(['--minikube', ...args]).calls.match(/uninstall|delete \S+|rm -rf \S+/g);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { listWarnings } from '#deploy/chart-warnings.js';
 import { planSchema } from '#services/evolve/plan.js';
 import { brokenRules } from './naming-rules.js';
 import { workloadsOf } from './pods.js';
@@ -19,30 +20,32 @@ const sharded = {
 };
 const ofServices = { account: ['account'], inventory: ['inventory'], orders: ['orders'] };
 
-function upgrade(from, to) {
+function upgrade(from, to, ...options) {
   const copy = new ChartCopy();
   copy.install(...objectsOf(render(from)));
-  const outcome = copy.templateOf(
-    'tristate',
-    '--values',
-    `${chartFolder}/${to}`,
-    '--set',
-    'evolve.enabled=true',
+  // `helm template` does not print the notes.
+  copy.write(
+    'templates/notes.yaml',
+    () => 'notes: {{ include (print .Template.BasePath "/NOTES.txt") . | quote }}',
   );
+  const outcome = copy.templateOf('tristate', '--is-upgrade', '--values', `${chartFolder}/${to}`, ...options);
   copy.remove();
-  return outcome;
+  const objects = objectsOf(outcome.output);
+  const { notes = '' } = objects.find((object) => 'notes' in object) ?? {};
+  return { ...outcome, objects: objects.filter(({ kind }) => kind), warnings: listWarnings(notes) };
 }
 
-const jobOf = ({ output }) => workloadsOf(objectsOf(output)).find(({ component }) => component === 'evolve');
+const jobOf = ({ output }) =>
+  workloadsOf(objectsOf(output).filter(({ kind }) => kind)).find(({ component }) => component === 'evolve');
 const planOf = (outcome) => planSchema.parse(JSON.parse(jobOf(outcome).pod.containers[0].args.at(-1)));
 
-describe('an upgrade with evolve.enabled', () => {
+describe('a change of the stage with no option set', () => {
   const toShards = upgrade(cache, split);
 
   it('has a Job that carries the data from the installed databases to those of the new stage', () => {
     expect(planOf(toShards)).toMatchObject({ from: shared, to: sharded, toStage: 8 });
     expect(planOf(toShards).servers).toHaveLength(3);
-    expect(brokenRules(objectsOf(toShards.output))).toEqual([]);
+    expect(brokenRules(toShards.objects)).toEqual([]);
     expect(planOf(upgrade(applications, services))).toMatchObject({
       from: sharded,
       to: ofServices,
@@ -53,8 +56,7 @@ describe('an upgrade with evolve.enabled', () => {
   it('gives the Job the installed passwords, and the new ones that the release gets afterwards', () => {
     const [ofJob, ofRelease] = ['tristate-evolve', 'tristate-database'].map(
       (name) =>
-        objectsOf(toShards.output).find(({ kind, metadata }) => kind === 'Secret' && metadata.name === name)
-          .data,
+        toShards.objects.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === name).data,
     );
     expect(Object.keys(ofJob)).toEqual(
       expect.arrayContaining(['postgres.password', 'shop_order_2.password']),
@@ -69,7 +71,7 @@ describe('an upgrade with evolve.enabled', () => {
   });
 
   it('takes the former stage from evolve.fromStage without a cluster, and creates nothing on an external server', () => {
-    const outcome = template('ci/managed-databases-values.yaml', 'evolve={"enabled":true,"fromStage":8}');
+    const outcome = template('ci/managed-databases-values.yaml', 'evolve.fromStage=8');
     expect(planOf(outcome)).toMatchObject({
       from: sharded,
       to: ofServices,
@@ -78,11 +80,23 @@ describe('an upgrade with evolve.enabled', () => {
     });
   });
 
-  it.each([
-    [10, cache, 'data cannot move back from stage 10 to stage 7'],
-    [1, 'stages/02-database-apart.yaml', 'would lose its data'],
-  ])('is refused from stage %i to %s', (fromStage, to, message) => {
-    const evolve = `evolve=${JSON.stringify({ enabled: true, fromStage })}`;
-    expect(template(to, evolve, 'persistence.enabled=false').errors).toContain(message);
+  it('jumps over several stages', () => {
+    const outcome = upgrade('stages/01-single.yaml', services);
+    expect(planOf(outcome)).toMatchObject({ from: shared, to: ofServices, toStage: 10 });
+    expect(outcome.warnings).toEqual([]);
   });
+
+  it('is refused towards an earlier stage with other databases', () => {
+    expect(upgrade(services, cache).errors).toMatch(
+      /cannot move back from stage 10 to stage 7.*evolve.enabled=false/,
+    );
+  });
+});
+
+it('evolve.enabled=false leaves the customers behind, with a warning', () => {
+  const outcome = upgrade(cache, split, '--set', 'evolve.enabled=false');
+  expect(jobOf(outcome)).toBeUndefined();
+  expect(outcome.warnings).toEqual([
+    expect.stringMatching(/^! .* orders of stage 7 have stayed.*\n {2}`helm rollback`/),
+  ]);
 });

@@ -62,3 +62,21 @@ describe('a release with an external etcd', () => {
     expect(/^chosen: (.*)/m.exec(output)?.[1] ?? errors).toBe(prefix);
   });
 });
+
+it('keeps Kubernetes from expanding $(NAME) in the values, also after an upgrade', () => {
+  const sets = [
+    'store={"replicas":0,"external":"http://etcd:2379","user":"$(POD_IP)"}',
+    'secrets.existingStore="etcd"',
+  ];
+  const installed = objectsOf(
+    render(undefined, ...sets, 'store.prefix="/$(POD_NAME)/$$/"', 'redis.externalUrl="redis://$(POD_IP)"'),
+  );
+  expect(JSON.stringify(installed)).toContain('"redis://$$(POD_IP)"');
+  const copy = new ChartCopy();
+  copy.install(...installed);
+  const upgraded = objectsOf(copy.template(...sets).output);
+  copy.remove();
+  for (const objects of [installed, upgraded])
+    for (const value of ['"$$(POD_IP)"', '"/$$(POD_NAME)/$$$$/"', '"$(POD_IP):9090"'])
+      expect(JSON.stringify(objects)).toContain(value);
+});

@@ -45,10 +45,35 @@ describe('a release with existing Secrets', () => {
     },
   );
 
+  it('gives each pod the same keys as a release with generated Secrets', () => {
+    const filesOf = (...sets) =>
+      workloadsOf(objectsOf(render(undefined, ...sets))).map(({ component, pod }) => [
+        component,
+        (pod.volumes ?? []).flatMap(
+          ({ name, secret }) => secret?.items?.map((item) => `${name}/${item.path}`) ?? [],
+        ),
+      ]);
+    expect(filesOf(...names)).toEqual(filesOf());
+  });
+
+  it('has the Role of remember-data only while Argo CD syncs', () => {
+    const objects = objectsOf(render(undefined, ...names)).filter(({ metadata }) =>
+      metadata.name.includes('remember-data'),
+    );
+    expect(objects.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['Role', 'RoleBinding', 'Job']));
+    for (const { metadata } of objects)
+      expect(metadata.annotations).toEqual({
+        'argocd.argoproj.io/hook': 'Sync',
+        'argocd.argoproj.io/hook-delete-policy': expect.stringContaining('HookSucceeded'),
+      });
+  });
+
   it('has the generated keys, if the chart creates the Secrets itself', () => {
     const keysOf = (name: string): string[] =>
       Object.keys(objectsOf(render(undefined)).find(({ metadata }) => metadata.name === name)?.data ?? {});
-    expect(Object.keys(secrets.get('shop-keys') ?? {}).sort()).toEqual(keysOf('tristate-keys').sort());
+    expect(Object.keys(secrets.get('shop-keys') ?? {}).sort()).toEqual(
+      [...keysOf('tristate-keys'), 'redis-password'].sort(),
+    );
     expect(Object.keys(secrets.get('shop-database') ?? {})).toEqual(
       expect.arrayContaining(keysOf('tristate-database')),
     );

@@ -51,12 +51,16 @@ const tokensOf = ({ tokenKey, tokenPublicKey }: Secrets): Tokens => new Tokens(t
 
 /** Renders the chart as if the cluster had a Secret with this data. */
 function upgrade(data: SecretData, ...sets: string[]): Outcome {
+  return renderBeside(data, '--is-upgrade', ...sets.flatMap((set) => ['--set-json', set]));
+}
+
+function renderBeside(data: SecretData, ...options: string[]): Outcome {
   const copy = new ChartCopy();
   for (const file of ['templates/_keys.tpl', 'templates/secrets.yaml'])
     copy.write(file, (text) =>
       text.replaceAll(/lookup "v1" "Secret" [^|]+/g, `fromJson \`${JSON.stringify({ data })}\` `),
     );
-  const rendered = copy.template(...sets);
+  const rendered = copy.templateOf('tristate', ...options);
   copy.remove();
   return rendered;
 }
@@ -129,8 +133,22 @@ describe('a Secret of version 0.1', () => {
   it('gets separate keys on request, or a message about the missing one', () => {
     const rendered = upgrade(former, separate);
     expect(holdersOf(rendered, 'token-key')).toEqual(['account']);
-    expect(secretsOf(rendered, 'account').tokenKey).toBe(text('token-key'));
+    // The other services have held the former key.
+    expect(secretsOf(rendered, 'account').tokenKey).not.toBe(text('token-key'));
+    expect(dataOf(rendered)['admin-token']).toBe(former['admin-token']);
     expect(upgrade(former, own, separate).errors).toContain('shop-keys has no token-public-key');
+  });
+
+  it('is refused for a new release', () => {
+    expect(renderBeside(former, '--set-json', own).errors).toContain('shop-keys has no token-public-key');
+  });
+
+  it('gets a generated password for Redis', () => {
+    const { output } = upgrade(former, own);
+    expect(
+      objectsOf(output).some(({ kind, metadata }) => kind === 'Secret' && metadata.name === 'tristate-redis'),
+    ).toBe(true);
+    expect(output).not.toContain('redis-password');
   });
 });
 

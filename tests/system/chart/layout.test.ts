@@ -13,7 +13,6 @@ const [cache, split, applications, services] = [
 ].map((name) => `stages/${name}.yaml`);
 const separate = 'postgres.layout="separate"';
 const noVolumes = 'persistence.enabled=false';
-const evolve = 'evolve.enabled=true';
 
 const serversOf = (objects) => workloadsOf(objects).filter(({ component }) => component.endsWith('postgres'));
 const find = (objects, kind, name) =>
@@ -114,7 +113,7 @@ describe('an upgrade', () => {
     [
       'whose Job would copy to other servers',
       [applications, separate],
-      [services, separate, evolve],
+      [services, separate],
       'copies only within one PostgreSQL cluster',
     ],
   ])('%s is refused', (_, from, to, advice) => {
@@ -122,14 +121,14 @@ describe('an upgrade', () => {
   });
 
   it('keeps the clusters from stage 8 to stage 9', () => {
-    const { output, errors } = upgrade([split, separate], [applications, separate, evolve]);
+    const { output, errors } = upgrade([split, separate], [applications, separate]);
     const podsOf = (rendered) => serversOf(objectsOf(rendered)).map(({ pod }) => pod);
     expect(errors).toBe('');
     expect(podsOf(output)).toEqual(podsOf(render(split, separate)));
   });
 
   it('may remove clusters whose volumes remain', () => {
-    expect(upgrade([applications, separate], [services, separate]).errors).toBe('');
+    expect(upgrade([applications, separate], [services, separate, 'evolve.enabled=false']).errors).toBe('');
   });
 
   it('without access to the cluster changes a ConfigMap that Kubernetes keeps immutable', () => {

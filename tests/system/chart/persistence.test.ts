@@ -63,6 +63,15 @@ describe('the Job that remembers the data', () => {
     expect(objects.filter(({ metadata }) => metadata.name.includes('remember-data'))).toEqual([]);
   });
 
+  it('has its key repeated by each upgrade, so that `helm upgrade --force` keeps it', () => {
+    const objects = renderOver(
+      installedWith((name) => name === 'tristate-orders-postgres'),
+      file,
+    );
+    const marked = named(objects, 'ConfigMap').filter(({ data }) => 'had-data' in data);
+    expect(marked.map(({ metadata }) => metadata.name)).toEqual(['tristate-orders-postgres']);
+  });
+
   it('is the only pod with a token, and gives the account `default` no rights', () => {
     const objects = objectsOf(render(undefined, 'serviceAccount.create=false'));
     const holders = workloadsOf(objects).filter(({ pod }) =>

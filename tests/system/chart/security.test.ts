@@ -199,6 +199,9 @@ describe('the bundled Redis', () => {
     const own = objectsOf(render(undefined, 'secrets.existingRedis="own"'));
     expect(readers(own, 'own')).toEqual(['inventory', 'redis']);
     expect(secretsOf(own)).not.toContain('tristate-redis');
-    expect(render(undefined, 'secrets.existingKeys="keys"')).not.toMatch(/requirepass|REDIS_PASSWORD/);
+    const rendered = render(undefined, 'secrets.existingKeys="keys"');
+    expect(secretsOf(objectsOf(rendered))).not.toContain('tristate-redis');
+    expect(rendered).toContain('--requirepass');
+    expect(rendered.match(/key: redis-password/g)).toHaveLength(2);
   });
 });

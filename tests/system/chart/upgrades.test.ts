@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { ChartCopy, objectsOf, render, valueFiles } from './render.js';
+import { ChartCopy, objectsOf, render, template, valueFiles } from './render.js';
 import { chartFolder } from './tools.js';
 
 /** Template of each workload's pods. Kubernetes replaces the pods if it changes. */
@@ -177,9 +177,9 @@ describe('an installed release that gets', () => {
   copy.write('templates/decisions.yaml', () =>
     [
       'decisions:',
-      ...decisions.map(([, { template, parameters }]) => {
+      ...decisions.map(([, { template: name, parameters }]) => {
         const text = JSON.stringify(JSON.stringify(parameters));
-        return `  - {{ include "${template}" (${text} | fromJson) | quote }}`;
+        return `  - {{ include "${name}" (${text} | fromJson) | quote }}`;
       }),
     ].join('\n'),
   );
@@ -196,5 +196,18 @@ describe('an installed release that gets', () => {
       if (expected === '') expect(decision).toBe('');
       else expect(decision).toContain(expected);
     },
+  );
+});
+
+it.each([
+  ['postgres:17', true],
+  ['registry.example:5000/library/postgres:16.4-alpine@sha256:18ab', true],
+  ['postgres:19', true],
+  ['registry.example:17/postgres', false],
+  ['postgres:18.1-trixie', false],
+  ['own/postgres:2027-01', false],
+])('the image %s is refused as another version of PostgreSQL: %s', (image, isRefused) => {
+  expect(template(undefined, `images.postgres="${image}"`).errors.includes('need PostgreSQL 18')).toBe(
+    isRefused,
   );
 });

@@ -104,8 +104,6 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
     const change = {
       ...mirrored,
       ...exposed,
-      // The permission to leave customers behind applies to one run, and not to each later change of the stage.
-      ...(valueAt(installed, 'evolve.enabled') === false && { 'evolve.enabled': true }),
       ...(await changeOf(options, found && release, installed, values, tags)),
     };
     return release.upgradeCommand([...helmOptions(options), ...asHelmOptions(change, given, cluster.folder)]);
@@ -194,7 +192,9 @@ async function changeOf(
     return startCanary(installed, options.canary, tagOfService(values, options.canary, tags));
   if (options.promote !== undefined) return promote(installed, options.promote);
   const service = options.rollback;
-  if (service === undefined) return replaceAll(installed, tags);
+  // The permission to leave customers behind applies to one run, and not to each later change of the stage.
+  const evolve = valueAt(installed, 'evolve.enabled') === false ? { 'evolve.enabled': true } : {};
+  if (service === undefined) return { ...replaceAll(installed, tags), ...evolve };
   if (
     !release ||
     canaryOf(servicesOf(installed)[service]) ||

@@ -50,7 +50,7 @@ describe('a release with existing Secrets', () => {
       workloadsOf(objectsOf(render(undefined, ...sets))).map(({ component, pod }) => [
         component,
         (pod.volumes ?? []).flatMap(
-          ({ name, secret }) => secret?.items?.map((item) => `${name}/${item.path}`) ?? [],
+          ({ name, secret }) => secret?.items?.map((item) => [name, item.path]) ?? [],
         ),
       ]);
     expect(filesOf(...names)).toEqual(filesOf());

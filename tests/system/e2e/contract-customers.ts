@@ -109,10 +109,10 @@ export function describeCustomers(shop: () => Shop, hasCoordinator: boolean): vo
     'answers a known key of the protocol 3pc, although the retry has no admin token',
     async () => {
       const customer = await Customer.open(shop().url, 1_000);
-      for (const [path, request] of [
-        ['/api/orders', { items: [{ sku: skus[1], quantity: 1 }] }],
-        ['/api/transfers', { toAccountId: (await Customer.open(shop().url)).accountId, amountMinor: 1 }],
-      ]) {
+      for (const [path, request] of Object.entries({
+        '/api/orders': { items: [{ sku: skus[1], quantity: 1 }] },
+        '/api/transfers': { toAccountId: (await Customer.open(shop().url)).accountId, amountMinor: 1 },
+      })) {
         const [body, key] = [{ ...request, protocol: '3pc' }, { 'idempotency-key': randomUUID() }];
         const send = (permission) =>
           waitUntil(`the outcome of ${path}`, 60_000, async () => {

@@ -356,6 +356,9 @@ export class ServerPool {
         'The database accepts encrypted connections only: see sslmode',
         { cause },
       );
+    // The Job that carries the data to a later stage shuts the former roles out.
+    if (hasSqlState(cause, sqlState.invalidAuthorization))
+      return new Problem('upstream-unavailable', 'The database rejects the role', { cause });
     // A new password reaches the server and this process at different times.
     if (hasSqlState(cause, sqlState.invalidPassword))
       return new Problem('upstream-unavailable', 'The database rejects the password', { cause });

@@ -24,7 +24,8 @@ export function checkDeployStages(target: Target): Promise<string> {
     const figures = [await carry(deployed, await openCustomer(await findUrl(shop)), 7, 8)];
 
     await deployed.deploy('--delete-data --stage 1');
-    figures.push(await carry(deployed, await openCustomer(await findUrl(shop)), 1, 10));
+    const customer = await openCustomer(await findUrl(shop));
+    figures.push(await carry(deployed, customer, 1, 9), await carry(deployed, customer, 9, 10));
     await requireRefusal(deployed, 7, /data cannot move back from stage 10 to stage 7/);
     return figures.join('; ');
   });

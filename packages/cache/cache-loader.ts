@@ -33,7 +33,7 @@ interface FetchRequest {
 }
 
 /** Expired values are collected for this time, and then reloaded together. Their readers do not wait. */
-const refreshAfterMs = 50;
+const refreshAfterMs = 200;
 /** Longer than a load. The lease ends earlier with the load. */
 const leaseMs = 3_000;
 /** Time to wait for the load of another process. */

@@ -79,7 +79,7 @@ export class Cache<Value> {
     );
     this.reader = new EntryReader(this.parts, options, source);
     this.fallback = new LocalFallback(this.parts, options, () => source.epoch());
-    this.changes = new EntryChanges(store, this.entries, logger, (ids) => this.recent.forget(ids));
+    this.changes = new EntryChanges(store, this.entries, logger, (ids) => this.followChanges(ids));
     this.recent = new RecentReads({
       keptMs: options.sharedForMs ?? 0,
       lookUp: (id) => this.entries.lookUp(id),
@@ -116,9 +116,17 @@ export class Cache<Value> {
 
   /** Returns a value that this process can serve without asking Redis; undefined without such a value. */
   readLocally(id: string, { allowed, atLeast }: CacheRequirement): Found<Value> | undefined {
-    if (!allowed || !this.parts.protections().singleFlight) return undefined;
-    const recent = this.recent.find(id, keyOfDemand(atLeast));
-    return recent && this.foundIn(recent.entry, recent.value, 'hit');
+    const { singleFlight, staleWhileRevalidate } = this.parts.protections();
+    if (!allowed || !singleFlight) return undefined;
+    const recent = this.recent.find(
+      id,
+      keyOfDemand(atLeast),
+      staleWhileRevalidate ? this.options.staleMs : 0,
+    );
+    if (recent === undefined) return undefined;
+    const isStale = this.parts.now() >= recent.entry.freshUntilMs;
+    if (isStale) this.loader.refresh(id);
+    return this.foundIn(recent.entry, recent.value, isStale ? 'stale' : 'hit');
   }
 
   /** @throws errors of the load; Problem `overloaded` if too many loads are waiting */
@@ -127,14 +135,9 @@ export class Cache<Value> {
     const local = this.readLocally(id, requirement);
     if (local !== undefined) return local;
     const demanded = keyOfDemand(requirement.atLeast);
-    const { moment } = this.fallback;
-    const lookUp = this.parts.protections().singleFlight ? this.recent.lookUp(id) : undefined;
-    const held = await (lookUp?.held ?? this.entries.lookUp(id));
-    this.fallback.saw(held?.generation);
-    const reading = held === undefined ? undefined : this.reader.read(held, demanded);
-    if (lookUp !== undefined) this.recent.end(id, lookUp, sharedOf(reading, held));
+    const { held, reading } = await this.lookUp(id, demanded);
     if (held !== undefined && reading !== undefined) {
-      const found = this.foundHeld(id, held, reading, moment);
+      const found = this.foundHeld(id, held, reading);
       if (found !== undefined) return found;
       if (held.generation === undefined) void this.loader.settle();
     }
@@ -192,24 +195,40 @@ export class Cache<Value> {
     this.changes.close();
   }
 
+  /** Reads an entry from Redis, and keeps a fresh value for later reads. Both results are undefined without Redis. */
+  private async lookUp(
+    id: string,
+    demanded: PositionKey,
+  ): Promise<{ held: Held | undefined; reading: EntryReading<Value> | undefined }> {
+    const { moment } = this.fallback;
+    const lookUp = this.parts.protections().singleFlight ? this.recent.lookUp(id) : undefined;
+    const held = await (lookUp?.held ?? this.entries.lookUp(id));
+    this.fallback.saw(held?.generation);
+    const reading = held === undefined ? undefined : this.reader.read(held, demanded);
+    if (lookUp !== undefined) this.recent.end(id, lookUp, sharedOf(reading, held));
+    if (reading?.kind === 'fresh') this.fallback.remember(id, reading.entry, moment);
+    return { held, reading };
+  }
+
+  /** Expired values are reloaded in batches. One lookup for such a batch costs far less than a lookup for each reader. */
+  private followChanges(ids: readonly string[]): void {
+    const reloaded = ids.filter((id) => this.recent.hasExpired(id));
+    this.recent.forget(ids);
+    for (const id of reloaded) this.lookUp(id, startPositionKey).catch(() => undefined);
+  }
+
   private async bypass(id: string): Promise<Found<Value>> {
     this.count('bypassed', 'source');
     const { value, atMost, origin } = await this.loader.loads.alone(id);
     return { value, from: 'source', ageMs: 0, atMost: positionOf(atMost), origin };
   }
 
-  private foundHeld(
-    id: string,
-    held: Held,
-    reading: EntryReading<Value>,
-    moment: number,
-  ): Found<Value> | undefined {
+  private foundHeld(id: string, held: Held, reading: EntryReading<Value>): Found<Value> | undefined {
     switch (reading.kind) {
       case 'stale':
         this.loader.refresh(id);
         return this.foundIn(reading.entry, reading.value, 'stale');
       case 'fresh':
-        this.fallback.remember(id, reading.entry, moment);
         return this.foundIn(reading.entry, reading.value, reading.value === undefined ? 'absent' : 'hit');
       case 'unreadable':
         this.parts.metrics.cacheDropped.inc({ cache: this.options.name });

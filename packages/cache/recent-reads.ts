@@ -49,7 +49,8 @@ export class RecentReads<Value> {
 
   constructor(private readonly parts: RecentReadsParts) {}
 
-  find(id: string, atLeast: PositionKey): RecentRead<Value> | undefined {
+  /** @param staleMs time for which an expired value is still returned */
+  find(id: string, atLeast: PositionKey, staleMs = 0): RecentRead<Value> | undefined {
     const lookUp = this.lookUps.get(id);
     const read = lookUp?.read;
     if (lookUp === undefined || read === undefined) return undefined;
@@ -58,7 +59,7 @@ export class RecentReads<Value> {
     this.confirmIfDue(nowMs);
     const uncheckedMs = nowMs - this.checkedAtMs(lookUp);
     const { entry } = read;
-    if (uncheckedMs < 0 || uncheckedMs >= keptMs || nowMs >= entry.freshUntilMs) return undefined;
+    if (uncheckedMs < 0 || uncheckedMs >= keptMs || nowMs >= entry.freshUntilMs + staleMs) return undefined;
     return covers(entry.atLeast, atLeast) && epochOf(entry.atLeast) >= epoch() ? read : undefined;
   }
 
@@ -81,6 +82,10 @@ export class RecentReads<Value> {
   end(id: string, lookUp: LookUp<Value>, read: RecentRead<Value> | undefined): void {
     if (read !== undefined && this.parts.keptMs > 0) lookUp.read = read;
     else if (this.lookUps.peek(id) === lookUp) this.lookUps.delete(id);
+  }
+
+  hasExpired(id: string): boolean {
+    return this.parts.now() >= (this.lookUps.peek(id)?.read?.entry.freshUntilMs ?? Infinity);
   }
 
   /** Call this for changes in Redis, and before a writer of this process gets its response. */

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { Cache } from '#cache/cache.js';
+import { parseEntry } from '#cache/entry.js';
 import type { RedisConfig } from '#service-kit/config/process-config.js';
 import { newTempFolder } from '../../support/run/temp-folder.js';
 import { waitUntil } from '../e2e/wait-until.js';
@@ -45,8 +46,8 @@ describe('a value that a process serves without asking Redis', () => {
   });
 
   /** Lets the time of the latest lookup and confirmation end, and returns the first price that is served locally again. */
-  async function priceServedLater(): Promise<number | undefined> {
-    nowMs += sharedForMs;
+  async function priceServedLater(laterMs = sharedForMs): Promise<number | undefined> {
+    nowMs += laterMs;
     for (let count = 1; count <= 200; count++) {
       const found = reader.cache.readLocally('MUG', anything);
       if (found !== undefined) return found.value?.priceMinor;
@@ -65,6 +66,21 @@ describe('a value that a process serves without asking Redis', () => {
     expect(await untilKept()).toBe(990);
     const markers = await caches().direct.keys('*marker*');
     for (const marker of markers) expect(await caches().direct.pttl(marker)).not.toBe(-1);
+  });
+
+  it('is served after its expiry, and replaced without a reader that waits for Redis', async () => {
+    await untilKept();
+    caches().source.write('MUG', 1_200);
+    nowMs = await waitUntil('the entry', deadlineMs, async () => {
+      return parseEntry((await caches().direct.get('product:MUG')) ?? '')?.freshUntilMs;
+    });
+    const prices = new Set<number | undefined>();
+    await waitUntil(
+      'the new value',
+      deadlineMs,
+      async () => prices.add(await priceServedLater(0)).has(1_200) || undefined,
+    );
+    expect(prices).toContain(990);
   });
 
   const invalidate = async (): Promise<void> => (await caches().newProcess()).cache.invalidate(['MUG']);

@@ -195,8 +195,8 @@ consistency:
   # Time that a read waits for a replica to catch up. Then it goes to the primary.
   waitMs: 100
 
-# Overload protection. An instance rejects further requests before they have an effect. The limits are
-# requests in flight for each instance.
+# Overload protection. The limits are requests in flight for each instance. Further requests wait, and are
+# rejected without any effect if their response would be late.
 overload:
   enabled: true
   ordersInFlight: 72

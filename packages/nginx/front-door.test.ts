@@ -114,10 +114,10 @@ describe('the front door', () => {
       return lines.slice(0, lines.indexOf('\n    }')).match(/limit_conn .*;/g) ?? [];
     };
     expect(limitsOf('~ "^/api/orders(/|$)"')).toEqual([
-      'limit_conn order_reads 256;',
-      'limit_conn orders 128;',
+      'limit_conn order_reads 3072;',
+      'limit_conn orders 512;',
     ]);
-    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 42;', 'limit_conn orders 42;']);
+    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 768;', 'limit_conn orders 512;']);
     expect(/location ~ "\^\/control[^}]+limit_conn/.test(renderFrontDoor(services))).toBe(false);
   });
 
@@ -135,32 +135,31 @@ describe('the front door', () => {
       ]),
     });
     expect(servicesUnderPressure(withOrders(false, false))).toEqual([]);
-    expect(servicesUnderPressure(withOrders(false, true))).toEqual([
-      'account',
-      'inventory',
-      'order',
-      'search',
-    ]);
+    expect(servicesUnderPressure(withOrders(false, true))).toEqual(['order']);
     expect(servicesUnderPressure(withOrders(false, false, true))).toEqual([]);
     expect(renderFrontDoor(withOrders(true, true))).toBe(renderFrontDoor(services));
     const limits = { enabled: false, ordersInFlight: 64, readsInFlight: 128 };
     expect(servicesUnderPressure({ ...withOrders(true, true), limits })).toEqual([]);
   });
 
-  test('lowers the limits of the pages in a rush, but not the limit of the orders', () => {
-    const order = copies(20005, 20006).map((copy, index) => ({ ...copy, inRush: index === 0 }));
-    const rushed = { ...services, upstreams: new Map([...services.upstreams, ['order', order]]) };
-    expect(servicesUnderPressure(rushed)).toEqual(['inventory', 'search', 'orders.rush']);
-    expect(renderFrontDoor(rushed)).toBe(renderFrontDoor(services));
+  test('lowers the limit of late reads only while the orders are overloaded too', () => {
+    const pressedWith = (...names: string[]): string[] => {
+      const late = names.map(
+        (name) => [name, copies(20005).map((copy) => ({ ...copy, overloaded: true }))] as const,
+      );
+      return servicesUnderPressure({ ...services, upstreams: new Map([...services.upstreams, ...late]) });
+    };
+    expect(pressedWith('inventory')).toEqual([]);
+    expect(pressedWith('inventory', 'order')).toEqual(['inventory', 'order']);
   });
 
-  test('always applies a third of the limit if there is no control plane', () => {
+  test('always applies the lower limit of reads if there is no control plane', () => {
     const rendered = renderFrontDoor({
       ...services,
       upstreams: new Map([['monolith', copies(20001, 20002)]]),
     });
-    expect(rendered).toContain('limit_conn orders 42;');
-    expect(rendered).toContain('limit_conn inventory_reads 86;');
+    expect(rendered).toContain('limit_conn orders 512;');
+    expect(rendered).toContain('limit_conn inventory_reads 768;');
   });
 
   test('has no limits if they are disabled or not configured', () => {

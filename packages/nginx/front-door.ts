@@ -32,8 +32,6 @@ import {
 } from './limits.js';
 import { frontDoorProblems, problemBody } from './problems.js';
 import { isInMonolith, isLimited, limitedServices, routesOf, type Route } from './routes.js';
-import { excessPageLines, pageServices } from './rush.js';
-import { stalePageLines, stalePageZoneLines } from './stale-pages.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
 import { traceIdInParent } from '#service-kit/logging/correlation.js';
 
@@ -93,6 +91,7 @@ const controlTimeoutMs = 150_000;
 
 /** Timeout for reading products, which takes one query to the cache or the database. */
 const readTimeoutMs = 3_000;
+const pageServices = ['inventory', 'search'];
 
 /** Time after which a read is not passed to another instance, since that one may be silent too. */
 const nextCopyTimeoutMs = 4_000;
@@ -111,7 +110,6 @@ export function renderFrontDoor(given: FrontDoor): string {
       ...httpLines(),
       ...failedRequestLines(door),
       ...limitZoneLines(door),
-      ...(looksForPressure(door) ? stalePageZoneLines() : []),
       ...balancingKeyLines(door.strategy),
       ...(addedOf(door).length > 0 ? addedMapLines(door.trustedProxies) : []),
       ...[...door.upstreams].flatMap(([service, servers]) =>
@@ -158,8 +156,8 @@ function processLines(door: FrontDoor): string[] {
     'error_log stderr warn;',
     '',
     'events {',
-    // The open streams of added services must leave room for the shop.
-    `  worker_connections ${addedOf(door).length > 0 ? 8192 : 4096};`,
+    // A request takes two. The waiting reads and the open streams of added services must leave room for the orders.
+    '  worker_connections 8192;',
     '}',
     '',
   ];
@@ -239,7 +237,6 @@ function serverLines(door: SplitDoor): string[] {
       ]),
       ...routesOf(door.services).flatMap((route) => locationLines(door, route)),
       ...limitedServices(door.services).flatMap((service) => overloadedLocationLines(door, service)),
-      ...(looksForPressure(door) ? block('location @stored_page', excessPageLines()) : []),
       ...fallbackLocationLines(door),
       ...addedOf(door).flatMap((service) => writeLocationLines(door, service)),
       'location / {',
@@ -339,7 +336,6 @@ function overloadedLocationLines(door: SplitDoor, service: string): string[] {
   return block(`location @${service}_overloaded`, [
     ...proxiedLines(door, service, upstream),
     ...limitLinesUnderPressure(door, service, upstream),
-    ...(service === 'inventory' ? stalePageLines() : []),
   ]);
 }
 

@@ -1,16 +1,9 @@
-import {
-  isServiceInRush,
-  isServiceOverloaded,
-  maxOrdersWhileOverloaded,
-  maxWhileOverloaded,
-  maxWithoutReports,
-} from '#service-kit/overload/overload-state.js';
+import { isServiceOverloaded } from '#service-kit/overload/overload-state.js';
 import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import { isInMonolith, limitedServices } from './routes.js';
 import { internalStatus } from './internal-statuses.js';
-import { pageServices, rushErrorPage, rushFile, rushLimitLines, rushZoneLines } from './rush.js';
 import type { UpstreamServer } from './upstream.js';
 import { zoneSize } from './zone-size.js';
 
@@ -31,17 +24,20 @@ export const pressureFolder = 'pressure';
 const maxOpenReadsOfAddedService = 1_000;
 
 /**
- * The files of the pressure folder: the services with reduced limits, and `rushFile`. Orders have priority: while they
- * are overloaded, the reads of all services give way, and in a rush the pages.
+ * Requests that nginx passes on, as multiples of those that the instances run at once. The others wait in the instances,
+ * which decide by the waiting time. So these limits only bound the memory, and make the rejection of a flood cheap.
  */
+const passedOn = { orders: 4, reads: 12, readsUnderPressure: 3 };
+
+/** A single instance, such as that of search, must be able to hold as many clients as the usual pair. */
+const minInstancesForReads = 2;
+
+/** The services whose reads are late while the orders are overloaded. Even their rejection would take CPU time from the orders. */
 export function servicesUnderPressure({ limits, services, upstreams }: Limited): string[] {
-  if (limits?.enabled !== true) return [];
   const isOverloaded = (service: string): boolean => isServiceOverloaded(usable(upstreams.get(service)));
-  const isRush = isServiceInRush(usable(upstreams.get('order')));
-  const pressed = limitedServices(services).filter(
-    (service) => isOverloaded('order') || isOverloaded(service) || (isRush && pageServices.includes(service)),
-  );
-  return isRush ? [...pressed, rushFile] : pressed;
+  return limits?.enabled === true && isOverloaded('order')
+    ? limitedServices(services).filter(isOverloaded)
+    : [];
 }
 
 /** Defines the keys of the limits. nginx does not count requests with an empty key. */
@@ -63,7 +59,6 @@ export function limitZoneLines(door: Limited): string[] {
     'limit_conn_status 503;',
     'limit_conn_log_level info;',
     '',
-    ...(looksForPressure(door) ? rushZoneLines(copiesOf(door, 'inventory')) : []),
   ];
 }
 
@@ -76,7 +71,6 @@ export function pressureLines(door: Limited): string[] {
   return [
     `root ${pressureFolder};`,
     `error_page ${internalStatus.overloaded} = @\${service}_overloaded;`,
-    rushErrorPage,
     '# Requests that are rejected there also get a problem document.',
     'recursive_error_pages on;',
     '',
@@ -86,20 +80,17 @@ export function pressureLines(door: Limited): string[] {
 /** For the location of a service, which passes requests to its instances. */
 export function limitLines(door: Limited, service: string, upstream: string): string[] {
   // Without reports of overload, the limits must always be low.
-  if (!looksForPressure(door)) return connectionLimits(door, service, upstream, maxWithoutReports);
+  if (!looksForPressure(door)) return limitLinesUnderPressure(door, service, upstream);
   return [
     `set $service ${service};`,
     `if (-f $document_root/${service}) { return ${internalStatus.overloaded}; }`,
-    ...connectionLimits(door, service, upstream, (each) => each),
+    ...connectionLimits(door, service, upstream, passedOn.reads),
   ];
 }
 
 /** For the location that replaces it while the service is overloaded. */
 export function limitLinesUnderPressure(door: Limited, service: string, upstream: string): string[] {
-  return [
-    ...connectionLimits(door, service, upstream, maxWhileOverloaded, maxOrdersWhileOverloaded),
-    ...(pageServices.includes(service) ? rushLimitLines(copiesOf(door, 'inventory')) : []),
-  ];
+  return connectionLimits(door, service, upstream, passedOn.readsUnderPressure);
 }
 
 /** Whether the configuration has locations and files for overloaded services. */
@@ -107,20 +98,16 @@ export function looksForPressure({ limits, upstreams }: Limited): boolean {
   return limits?.enabled === true && upstreams.has('control-plane');
 }
 
-function connectionLimits(
-  door: Limited,
-  service: string,
-  upstream: string,
-  readsOfEach: (max: number) => number,
-  ordersOfEach = readsOfEach,
-): string[] {
+function connectionLimits(door: Limited, service: string, upstream: string, readsFactor: number): string[] {
   const { limits } = door;
   if (limits?.enabled !== true) return [];
   if (!isBuiltIn(service)) return [`limit_conn ${readZone(service)} ${maxOpenReadsOfAddedService};`];
   const copies = copiesOf(door, upstream);
   return [
-    `limit_conn ${readZone(service)} ${copies * readsOfEach(limits.readsInFlight)};`,
-    ...(service === 'order' ? [`limit_conn orders ${copies * ordersOfEach(limits.ordersInFlight)};`] : []),
+    `limit_conn ${readZone(service)} ${Math.max(minInstancesForReads, copies) * readsFactor * limits.readsInFlight};`,
+    ...(service === 'order'
+      ? [`limit_conn orders ${copies * passedOn.orders * limits.ordersInFlight};`]
+      : []),
   ];
 }
 

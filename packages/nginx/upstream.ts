@@ -11,8 +11,6 @@ export interface UpstreamServer extends Target {
   readonly down?: boolean;
   /** The instance reports an overload. */
   readonly overloaded?: boolean;
-  /** The instance reports a rush of orders. */
-  readonly inRush?: boolean;
 }
 
 export interface UpstreamOptions {

@@ -47,14 +47,13 @@ function serversOf(
   return addresses.map((address) => {
     const member = byAddress.get(address);
     if (member === undefined) return { address, weight: fullWeight, down: true };
-    const { weight, slowStartShare, overloaded, inRush, canaryPercent } = member;
+    const { weight, slowStartShare, overloaded, canaryPercent } = member;
     return {
       address,
       weight,
       ...(slowStartShare < 1 && { slowStartShare }),
       ...(canaryPercent !== undefined && { canaryPercent }),
       ...(overloaded && { overloaded }),
-      ...(inRush === true && { inRush }),
       ...(!usable.has(member) && { down: true }),
     };
   });

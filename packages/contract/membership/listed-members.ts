@@ -17,7 +17,6 @@ const memberSchema = z.object({
   /** 0 to 1: share of the weight during the slow start. */
   slowStartShare: z.number(),
   overloaded: z.boolean(),
-  inRush: z.boolean().optional().meta({ description: 'Its orders need the CPU time of the pages' }),
   ejected: z.boolean().optional(),
   canaryPercent: z
     .number()

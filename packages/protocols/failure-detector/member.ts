@@ -33,8 +33,6 @@ export interface Heartbeat {
   readonly leaving: boolean;
   /** The process gets more requests than it can complete in time. */
   readonly overloaded: boolean;
-  /** Its orders approach their limit for lack of CPU time. */
-  readonly inRush?: boolean | undefined;
   /** Requests since the previous heartbeat. Shed load is in neither count. */
   readonly served?: number;
   readonly failed?: number;

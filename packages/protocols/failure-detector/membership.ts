@@ -75,8 +75,6 @@ export interface MemberView {
   readonly slowStartShare: number;
   /** The member reports an overload. */
   readonly overloaded: boolean;
-  /** The member reports a rush of orders. */
-  readonly inRush?: boolean | undefined;
   /** Set only for a canary: the percentage of requests for its service's canaries, as its heartbeats report it. */
   readonly canaryPercent?: number | undefined;
 }
@@ -132,8 +130,7 @@ export class Membership {
       const addresses = { httpAddress, grpcAddress, rpcAddress };
       const slowStartShare = this.slowStartShare(member, nowMs);
       const canary = canaryPercent !== undefined && { canaryPercent };
-      const load = { overloaded, ...(latest.inRush === true && { inRush: true }) };
-      return { name, service, ...addresses, state, draining, slowStartShare, ...load, ...canary };
+      return { name, service, ...addresses, state, draining, slowStartShare, overloaded, ...canary };
     });
   }
 
@@ -333,7 +330,7 @@ export class Membership {
   }
 }
 
-const viewedFields = ['service', 'httpAddress', 'grpcAddress', 'rpcAddress', 'overloaded', 'inRush'] as const;
+const viewedFields = ['service', 'httpAddress', 'grpcAddress', 'rpcAddress', 'overloaded'] as const;
 
 /** Number of warm-up times after which the view counts as settled, even if new members keep arriving. */
 const maxWarmUps = 10;

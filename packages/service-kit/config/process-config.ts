@@ -128,7 +128,7 @@ export interface BalancingConfig {
   readonly eject: boolean;
 }
 
-/** Limits of the requests in flight in one process. Requests beyond them are rejected without any effect. */
+/** Limits of the requests in flight in one process. Further requests wait, as long as their response would be in time. */
 export interface OverloadConfig {
   readonly enabled: boolean;
   readonly ordersInFlight: number;

@@ -1,35 +1,41 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { Admission } from '../overload/admission.js';
+import type { Admission, RequestKind } from '../overload/admission.js';
+import type { Ticket } from '../overload/request-queue.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { sendProblem } from './problem-filter.js';
 import type { EndEvent } from './streams.js';
 
-/** Route that may serve stale data. Its handler rejects the request if there is none. */
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Only an order, a transfer or a read of the API has a ticket. */
+    ticket: Ticket;
+  }
+}
+
+/** Route that may serve stale data. Its handler rejects an overdue request if there is none. */
 const degradable = '/api/products/:sku';
 
-/** Rejects a request during an overload, before its body is read. @returns whether the request may go on */
+/** Calls `start` when it is the request's turn, or else rejects the request before its body is read. */
 export function admitRequest(
   request: FastifyRequest,
   reply: FastifyReply,
-  admission: Admission,
-  metrics: Metrics,
-  endEvent: EndEvent = 'close',
-): boolean {
+  { admission, metrics }: { readonly admission: Admission; readonly metrics: Metrics },
+  endEvent: EndEvent,
+  start: () => void,
+): void {
   const { url: route = '' } = request.routeOptions;
   const kind = kindOf(request.method, route);
-  if (kind === undefined) return true;
-  if (kind === 'order' ? admission.orders.isFull : admission.reads.isFull && route !== degradable) {
+  if (kind === undefined) return start();
+  const reject = (): void => {
     const problem = admission.refusal(kind);
     metrics.problems.inc({ code: problem.code });
     sendProblem(reply, problem);
-    return false;
-  }
-  // The handler counts orders, since an order may outlive its connection.
-  if (kind === 'read') reply.raw.once(endEvent, admission.enterRead());
-  return true;
+  };
+  request.ticket = admission.enter(kind, { mayBeStale: route === degradable, start, reject });
+  reply.raw.once(endEvent, () => admission.release(kind, request.ticket));
 }
 
-function kindOf(method: string, route: string): 'order' | 'read' | undefined {
+function kindOf(method: string, route: string): RequestKind | undefined {
   if (method === 'POST' && (route === '/api/orders' || route === '/api/transfers')) return 'order';
-  return method === 'GET' && route.startsWith('/api/') ? 'read' : undefined;
+  return (method === 'GET' || method === 'HEAD') && route.startsWith('/api/') ? 'read' : undefined;
 }

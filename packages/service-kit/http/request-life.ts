@@ -4,7 +4,7 @@ import type { Sessions } from '#database/consistency/sessions.js';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { ProcessConfig } from '../config/process-config.js';
 import { requestFaults } from '../disturbances/request-faults.js';
-import { acceptCorrelationId, runInScope } from '../logging/correlation.js';
+import { acceptCorrelationId, runInScope, type RequestScope } from '../logging/correlation.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Admission } from '../overload/admission.js';
 import { admitRequest } from './admission-hooks.js';
@@ -16,7 +16,6 @@ import { closeWithConnection } from './pipelining.js';
 import { takeAdminToken } from './principal.js';
 import type { ProblemFilter } from './problem-filter.js';
 import { addReadHeaders, beginRequestReads, checkSession } from './reading-hooks.js';
-import { RequestBatches } from './request-batches.js';
 import { startRequestSpan } from './request-span.js';
 import { isAnswered, type EndEvent } from './streams.js';
 import { admitWrite } from './write-guard.js';
@@ -34,8 +33,6 @@ type Next = (error?: Error) => void;
 
 /** Each step either calls the next step, or sends a problem and returns. */
 export class RequestLife {
-  private readonly batches = new RequestBatches();
-
   constructor(
     private readonly parts: RequestLifeParts,
     private readonly problems: ProblemFilter,
@@ -43,27 +40,21 @@ export class RequestLife {
   ) {}
 
   install(fastify: FastifyInstance): void {
-    const { metrics, sessions, databases } = this.parts;
+    const { admission, metrics, sessions, databases } = this.parts;
     startCustomerResults(metrics);
+    fastify.server.on('connection', () => admission.noteConnection());
     fastify.addHook('onRequest', (request, reply, next) => this.arrive(request, reply, next));
     fastify.addHook('onSend', addReadHeaders(sessions, databases));
   }
 
   /**
-   * 1. The request waits for the other requests of this turn of the event loop, and then at the gate, which is closed
-   * only while `evolve` replaces this process. This time counts against no deadline and no limit of the process.
+   * 1. The request waits at the gate, which is closed only while `evolve` replaces this process. This time counts against
+   * no deadline and no limit of the process.
    */
   private arrive(request: FastifyRequest, reply: FastifyReply, next: Next): void {
     closeWithConnection(reply.raw);
-    this.batches.add(() => {
-      try {
-        // If the caller has left, no event would end the request.
-        if (!reply.raw.destroyed)
-          this.parts.gate.pass(request, reply, () => this.begin(request, reply, next));
-      } catch (error) {
-        next(error as Error);
-      }
-    });
+    // If the caller has left, no event would end the request.
+    if (!reply.raw.destroyed) this.parts.gate.pass(request, reply, () => this.begin(request, reply, next));
   }
 
   /** 2. It gets its correlation id, its span and its consistency level, which all code finds in the scope. */
@@ -79,31 +70,38 @@ export class RequestLife {
     if (config.secrets.sessionKey === undefined) delete headers['x-session'];
     if (beginRequestReads(request, reply, sessions, this.problems) === 'refused') return;
     const { requestReads } = request;
-    const admit = (): void => this.admit(request, reply, next);
     const isOfOperator = takeAdminToken(request, config);
-    runInScope(
+    const scope =
       requestReads === undefined
         ? { correlationId, span, isOfOperator }
-        : { correlationId, span, isOfOperator, requestReads },
-      // An operator may have made this instance slow or failing.
-      requestFaults.isActive ? () => void disturbRequest(request, reply, this.problems, admit) : admit,
-    );
+        : { correlationId, span, isOfOperator, requestReads };
+    // 3. It waits for its turn, and is rejected before any effect if the response would be late.
+    const admit = (): void =>
+      admitRequest(request, reply, this.parts, this.endEvent, () => this.start(request, reply, scope, next));
+    // An operator may have made this instance slow or failing.
+    if (requestFaults.isActive)
+      void runInScope(scope, () => disturbRequest(request, reply, this.problems, admit));
+    else admit();
   }
 
-  /** 3. It is rejected before any effect if the process is overloaded, its session is lost, or it cannot write. */
-  private admit(request: FastifyRequest, reply: FastifyReply, next: Next): void {
-    const { admission, metrics, sessions, databases } = this.parts;
-    if (!admitRequest(request, reply, admission, metrics, this.endEvent)) return;
-    checkSession(request, sessions, (error) => {
+  /** 4. It is also rejected before any effect if its session is lost, or it cannot write. */
+  private start(request: FastifyRequest, reply: FastifyReply, scope: RequestScope, next: Next): void {
+    const { metrics, sessions, databases } = this.parts;
+    const proceed = (error?: Error): void => {
       if (error !== undefined) next(error);
       else if (databases === undefined || admitWrite(request, reply, databases, metrics)) next();
-    });
+    };
+    try {
+      runInScope(scope, () => checkSession(request, sessions, proceed));
+    } catch (error) {
+      next(error as Error);
+    }
   }
 
-  // 4. Fastify reads the body, and Nest runs the guards, the validation and the controller.
-  // 5. `addReadHeaders` adds the source of the data and the new session token to the response.
+  // 5. Fastify reads the body, and Nest runs the guards, the validation and the controller.
+  // 6. `addReadHeaders` adds the source of the data and the new session token to the response.
 
-  /** 6. It is counted when its response has been sent, or its caller has left. Step 2 registers this listener. */
+  /** 7. It is counted when its response has been sent, or its caller has left. Step 2 registers this listener. */
   private countAtEnd(request: FastifyRequest, reply: FastifyReply): void {
     const { metrics } = this.parts;
     const beganAtMs = performance.now();

@@ -23,8 +23,6 @@ interface SenderParts {
   readonly inFlight: () => number;
   /** Whether this process is overloaded. */
   readonly isOverloaded: () => boolean;
-  /** Whether its orders need the CPU time of the pages. */
-  readonly isInRush: () => boolean;
   /** Maximum delay of the event loop since the previous call. */
   readonly takeMaxDelayMs: () => number;
   readonly logger: Logger;
@@ -85,7 +83,7 @@ export class HeartbeatSender {
   private beat(): void {
     const { channel } = this;
     if (channel?.isOpen !== true || channel.unsent >= maxUnsent) return;
-    const { config, inFlight, isOverloaded, isInRush, takeMaxDelayMs } = this.parts;
+    const { config, inFlight, isOverloaded, takeMaxDelayMs } = this.parts;
     const { http, grpc, rpc, advertisedHost } = config;
     const addressOf = (address: Address | undefined): string =>
       address === undefined ? '' : `${advertisedHost}:${address.port}`;
@@ -103,7 +101,6 @@ export class HeartbeatSender {
       eventLoopLagMs: Math.round(takeMaxDelayMs() * 10) / 10,
       leaving: this.leaving,
       overloaded: isOverloaded(),
-      inRush: isInRush() || undefined,
       ...workTally.take(),
     });
   }

@@ -1,13 +1,11 @@
 import { usableMembers } from '#protocols/failure-detector/usable-members.js';
-import { isServiceInRush, isServiceOverloaded } from '../overload/overload-state.js';
+import { isServiceOverloaded } from '../overload/overload-state.js';
 import { acceptView, type MemberView, type View } from '#contract/membership/view.js';
 
 /** Latest view of all members. It stays in use while the control plane is unavailable. */
 export class MembershipView {
   private view: View | undefined;
   private readonly listeners = new Set<() => void>();
-  /** Cached result for each service of this view, since every read asks for it. */
-  private readonly needy = new Map<string, boolean>();
 
   /** @param keepShare 0 to 1: if fewer members of a service are alive, dead ones get requests too */
   constructor(private readonly keepShare: number) {}
@@ -23,14 +21,8 @@ export class MembershipView {
     return usableMembers(all, this.keepShare);
   }
 
-  /** Whether a service is overloaded, or in a rush. */
-  needsCapacity(service: string): boolean {
-    const known = this.needy.get(service);
-    if (known !== undefined) return known;
-    const members = this.members(service);
-    const isNeedy = isServiceOverloaded(members) || isServiceInRush(members);
-    this.needy.set(service, isNeedy);
-    return isNeedy;
+  isOverloaded(service: string): boolean {
+    return isServiceOverloaded(this.members(service));
   }
 
   /** @returns the function that removes the listener */
@@ -43,7 +35,6 @@ export class MembershipView {
     const accepted = acceptView(this.view, told);
     if (accepted === this.view) return;
     this.view = accepted;
-    this.needy.clear();
     for (const listener of this.listeners) listener();
   }
 }

@@ -115,7 +115,7 @@ test('the membership view reports changes, and lists the usable members of a ser
 
 test('a service is overloaded if most of its members are', () => {
   const held = new MembershipView(0.5);
-  expect(held.needsCapacity('order')).toBe(false);
+  expect(held.isOverloaded('order')).toBe(false);
   const tell = (version: number, ...pressed: boolean[]): void =>
     held.update(
       view(
@@ -124,7 +124,7 @@ test('a service is overloaded if most of its members are', () => {
       ),
     );
   tell(3, true, false, false);
-  expect(held.needsCapacity('order')).toBe(false);
+  expect(held.isOverloaded('order')).toBe(false);
   tell(4, true, false, true);
-  expect([held.needsCapacity('order'), held.needsCapacity('account')]).toEqual([true, false]);
+  expect([held.isOverloaded('order'), held.isOverloaded('account')]).toEqual([true, false]);
 });

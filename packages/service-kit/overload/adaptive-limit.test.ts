@@ -2,7 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { AdaptiveLimit } from './adaptive-limit.js';
 
-const options = { max: 64, min: 8, targetMs: 500 };
+const options = { max: 64, targetMs: () => 500 };
+const minLimit = 16;
 
 /**
  * Server that completes `perSecond` requests in a second, and gets far more. The requests in flight always reach
@@ -49,15 +50,15 @@ describe('an adaptive limit', () => {
   it('decreases until requests meet the target', () => {
     const limit = new AdaptiveLimit(options);
     serve(limit, 1_000, 5);
-    expect(mean(serve(limit, 40, 4, 5_000))).toBeGreaterThan(options.targetMs);
-    expect(mean(serve(limit, 40, 20, 9_000))).toBeLessThan(options.targetMs * 1.2);
-    expect(limit.limit).toBeGreaterThan(options.min);
+    expect(mean(serve(limit, 50, 4, 5_000))).toBeGreaterThan(options.targetMs());
+    expect(mean(serve(limit, 50, 20, 9_000))).toBeLessThan(options.targetMs() * 1.2);
+    expect(limit.limit).toBeGreaterThan(minLimit);
   });
 
   it('increases when the server is fast again', () => {
     const limit = new AdaptiveLimit(options);
     serve(limit, 20, 30);
-    expect(limit.limit).toBeLessThan(16);
+    expect(limit.limit).toBe(minLimit);
     serve(limit, 1_000, 10, 30_000);
     expect(limit.limit).toBe(64);
   });
@@ -89,7 +90,7 @@ describe('an adaptive limit', () => {
         for (const { gap, took, under } of all) {
           nowMs += gap;
           limit.recordWork(nowMs - took, nowMs, under);
-          expect(limit.limit).toBeGreaterThanOrEqual(options.min);
+          expect(limit.limit).toBeGreaterThanOrEqual(minLimit);
           expect(limit.limit).toBeLessThanOrEqual(options.max);
         }
       }),

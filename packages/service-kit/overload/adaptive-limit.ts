@@ -1,10 +1,11 @@
 interface AdaptiveLimitOptions {
   readonly max: number;
-  readonly min: number;
-  /** Acceptable average duration of the work. */
-  readonly targetMs: number;
+  /** Returns the acceptable average duration of the work, given the measured average. */
+  readonly targetMs: (meanMs: number) => number;
 }
 
+/** Share of its maximum below which a limit never falls. */
+const minShare = 1 / 4;
 /** The mean of fewer samples is not significant. */
 const minSamples = 8;
 /** Late work for a shorter time is a burst, whose queue drains without a lower limit. */
@@ -44,6 +45,10 @@ export class AdaptiveLimit {
     return Math.floor(this.current);
   }
 
+  get hasShrunk(): boolean {
+    return this.current < this.options.max;
+  }
+
   /** Records ended work, and the work in flight at its end. Times are in milliseconds. */
   recordWork(beganAtMs: number, endedAtMs: number, inFlight: number): void {
     // Work that began before the last change was measured under the old limit.
@@ -54,8 +59,10 @@ export class AdaptiveLimit {
     this.sumMs += endedAtMs - beganAtMs;
     this.maxInFlight = Math.max(this.maxInFlight, inFlight);
     if (this.samples < minSamples || endedAtMs - this.windowBeganAtMs < windowMs) return;
-    const { max, min, targetMs } = this.options;
-    const inTime = (targetMs * this.samples) / this.sumMs;
+    const { max, targetMs } = this.options;
+    const min = Math.max(1, Math.round(max * minShare));
+    const meanMs = this.sumMs / this.samples;
+    const inTime = targetMs(meanMs) / meanMs;
     if (inTime < 1) {
       const shrinkage = Math.max(minShrinkFactor, Math.min(maxShrinkFactor, inTime));
       this.endWindow(Math.max(min, Math.min(this.current, this.maxInFlight) * shrinkage), endedAtMs);

@@ -4,31 +4,38 @@ import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Settings } from '../settings/settings.js';
-import { AdaptiveLimit } from './adaptive-limit.js';
-import { ConcurrencyLimit } from './concurrency-limit.js';
-import { minInFlight, OverloadState } from './overload-state.js';
+import { ThisMachine, type Machine } from './machine.js';
 import { PreparedLimit } from './prepared-limit.js';
-import { Rush } from './rush.js';
-import { StandingDelay } from './standing-delay.js';
+import { RequestQueue, type Applicant, type Ticket } from './request-queue.js';
+
+export type RequestKind = 'order' | 'read';
 
 /** Created once, since a rejection must be cheap. Most requests now in flight end within the second. */
 const overloaded = new Problem('overloaded', undefined, { retryAfterMs: 1_000 });
 
-/** Share of the deadline that an order may take on average. Few orders miss the deadline then. */
-const targetShare = 0.25;
+/** Time in which an order should be answered, as a share of its deadline. Few orders miss the deadline then. */
+const orderInTimeShare = 0.3;
+const readInTimeMs = 500;
 
-/** Acceptable average duration of a read. */
-const readTargetMs = 250;
+/** Interval of `tick` during requests, and without any. */
+export const tickMs = 50;
+const idleTickMs = 200;
 
-/** Interval at which the delay of the event loop is measured during requests, and without any. */
-const sampleMs = 50;
-const idleSampleMs = 200;
+/** Orders that wait for a shorter time without a break are a burst (CoDel's interval). */
+const standingMs = 150;
+/** An overload is reported for this time after its last sign, so that several heartbeats carry it. */
+export const calmMs = 1_000;
 
 /**
- * A late event loop means too many reads only if more than one in `busyShare` of the allowed reads is in
- * flight.
+ * Reads that start in one turn of the event loop. Their promises interleave, so each step runs for the whole batch while
+ * its code is in the processor's caches. Larger batches gain little, and orders would wait behind them.
  */
-const busyShare = 2;
+const maxReadsPerTurn = 32;
+/** Node accepts one connection in each turn. So turns must be short while further connections may be waiting. */
+const maxReadsAfterConnection = 2;
+
+/** Factors by which the reads of a tick change, and the reads that always remain. */
+const pace = { decrease: 0.7, increase: 1.1, increaseWithRoom: 1.5, min: 2 };
 
 interface AdmissionParts {
   readonly config: OverloadConfig;
@@ -36,53 +43,120 @@ interface AdmissionParts {
   readonly orderDeadlineMs: number;
   readonly settings: Pick<Settings, 'sheds'>;
   readonly metrics: Metrics;
-  /** Whether the order service as a whole is overloaded, or in a rush. */
-  readonly doOrdersNeedCapacity?: () => boolean;
-  /** Monotonic. */
-  readonly nowMs?: () => number;
+  /** Whether the order service as a whole is overloaded. */
+  readonly areOrdersOverloaded?: () => boolean;
+  readonly machine?: Machine;
 }
 
 /**
- * Decides which requests a process accepts. It rejects a request at once, without any effect, if the response
- * would be late. Otherwise abandoned work would delay work that a caller still waits for (Google, "Site
- * Reliability Engineering", chapter 21).
+ * Decides when the requests of a process start. It rejects a request, without any effect, if the response would be late.
+ * Otherwise abandoned work would delay work that a caller still waits for (Google, "Site Reliability Engineering", chapter 21).
+ *
+ * Orders come first. While orders wait and the CPU is busy, each tick starts fewer reads than the previous tick. Otherwise it
+ * starts more, so the reads keep probing for the capacity that the orders leave.
  */
 export class Admission {
-  readonly orders: ConcurrencyLimit;
-  readonly reads: ConcurrencyLimit;
-  private readonly orderLimit: AdaptiveLimit;
-  private readonly readLimit: AdaptiveLimit;
+  readonly orders: RequestQueue;
+  readonly reads: RequestQueue;
   private readonly preparedLimit: PreparedLimit;
-  private readonly delay = new StandingDelay();
-  private readonly overload = new OverloadState();
-  private readonly rush = new Rush();
-  private readonly nowMs: () => number;
+  private readonly machine: Machine;
+  private readsPerTick = Infinity;
+  private readsInThisTick = 0;
+  private ordersWaitedAtMs = Number.NEGATIVE_INFINITY;
+  private isTurnPlanned = false;
+  private hasNewConnection = false;
   private maxDelayMs = 0;
 
   constructor(private readonly parts: AdmissionParts) {
-    const { config, orderDeadlineMs, settings, nowMs = () => performance.now() } = parts;
-    const sheds = (): boolean => settings.sheds;
-    const { ordersInFlight, readsInFlight } = config;
-    const limit = (max: number, targetMs: number): AdaptiveLimit =>
-      new AdaptiveLimit({ max, min: minInFlight(max), targetMs });
-    this.orderLimit = limit(ordersInFlight, orderDeadlineMs * targetShare);
-    this.readLimit = limit(readsInFlight, readTargetMs);
+    const { config, orderDeadlineMs, settings, machine = new ThisMachine() } = parts;
+    const shared = { sheds: () => settings.sheds, isCpuBusy: () => machine.isCpuBusy() };
+    const inTimeMs = orderDeadlineMs * orderInTimeShare;
+    this.orders = new RequestQueue({ ...shared, maxInFlight: config.ordersInFlight, inTimeMs });
+    this.reads = new RequestQueue({ ...shared, maxInFlight: config.readsInFlight, inTimeMs: readInTimeMs });
     this.preparedLimit = new PreparedLimit(orderDeadlineMs);
-    this.orders = new ConcurrencyLimit(() => this.orderLimit.limit, sheds);
-    this.reads = new ConcurrencyLimit(() => this.readLimit.limit, sheds);
-    this.nowMs = nowMs;
+    this.machine = machine;
   }
 
-  /** Measures the delay of the event loop until the process ends. */
+  /** Ticks until the process ends. */
   start(): void {
-    const isIdle = this.orders.inFlight + this.reads.inFlight === 0 && !this.isOverloaded;
-    const pauseMs = isIdle ? untilSharedBeatMs(Date.now(), idleSampleMs) : sampleMs;
-    const dueAtMs = this.nowMs() + pauseMs;
-    const sample = (): void => {
-      this.noteDelay(Math.max(0, this.nowMs() - dueAtMs));
+    const isIdle = this.inFlight === 0 && this.readsPerTick === Infinity;
+    const pauseMs = isIdle ? untilSharedBeatMs(Date.now(), idleTickMs) : tickMs;
+    const dueAtMs = this.machine.nowMs() + pauseMs;
+    setTimeout(() => {
+      this.tick(Math.max(0, this.machine.nowMs() - dueAtMs));
       this.start();
-    };
-    setTimeout(sample, pauseMs).unref();
+    }, pauseMs).unref();
+  }
+
+  /** Puts a request into its queue. Call `release` when its response has been sent, or its caller has left. */
+  enter(kind: RequestKind, applicant: Applicant): Ticket {
+    this.planTurn();
+    return this.queueOf(kind).add(applicant, this.machine.nowMs());
+  }
+
+  release(kind: RequestKind, ticket: Ticket): void {
+    const queue = this.queueOf(kind);
+    queue.release(ticket, this.machine.nowMs());
+    if (queue.waiting > 0) this.planTurn();
+  }
+
+  noteConnection(): void {
+    this.hasNewConnection = true;
+  }
+
+  /**
+   * Runs the work of an order that has started. The order keeps its place until the work ends, even if its caller leaves.
+   *
+   * @throws Problem `overloaded`, before the order has any effect
+   */
+  async order<T>(ticket: Ticket, work: () => Promise<T>, protocol?: CommitProtocolName): Promise<T> {
+    const prepared = protocol === '2pc' || protocol === '3pc' ? this.preparedLimit : undefined;
+    // Without a holder, the caller has left, and another order may have got the place.
+    if (this.parts.settings.sheds && (ticket.holders === 0 || prepared?.isFull === true))
+      throw this.refusal('order');
+    const hasPlace = ticket.holders > 0;
+    if (hasPlace) ticket.holders += 1;
+    const beganAtMs = this.machine.nowMs();
+    prepared?.enter(beganAtMs);
+    let hasFailed = true;
+    try {
+      const result = await work();
+      hasFailed = false;
+      return result;
+    } finally {
+      prepared?.leave(beganAtMs, this.machine.nowMs(), hasFailed);
+      if (hasPlace) this.release('order', ticket);
+    }
+  }
+
+  /** Updates the pace of the reads, and the metrics. @param delayMs how late the event loop has run this tick */
+  tick(delayMs: number): void {
+    const nowMs = this.machine.nowMs();
+    const { eventLoopDelay, requestsLimit, requestsInFlight } = this.parts.metrics;
+    this.maxDelayMs = Math.max(this.maxDelayMs, delayMs);
+    eventLoopDelay.observe(delayMs / 1_000);
+    for (const kind of ['order', 'read'] as const) {
+      const { limit, inFlight } = this.queueOf(kind);
+      if (inFlight === 0) limit.recordRest(nowMs);
+      requestsLimit.set({ kind }, limit.limit);
+      requestsInFlight.set({ kind }, inFlight);
+    }
+    const { standsSinceMs = nowMs, limit } = this.orders;
+    if (nowMs - standsSinceMs >= standingMs || limit.hasShrunk) this.ordersWaitedAtMs = nowMs;
+    this.readsPerTick = this.nextReadsPerTick();
+    this.readsInThisTick = 0;
+    if (this.orders.waiting + this.reads.waiting > 0) this.planTurn();
+  }
+
+  /** Requests that wait or run. */
+  get inFlight(): number {
+    const { orders, reads } = this;
+    return orders.inFlight + orders.waiting + reads.inFlight + reads.waiting;
+  }
+
+  /** True if the process gets more requests than it completes in time. */
+  get isOverloaded(): boolean {
+    return this.doOwnOrdersWait || this.isRecent(this.reads.lateAtMs) || this.reads.limit.hasShrunk;
   }
 
   /** Maximum delay of the event loop since the previous call. */
@@ -92,91 +166,8 @@ export class Admission {
     return maxDelayMs;
   }
 
-  /** Updates limits and metrics after each measurement of the event loop's delay. */
-  noteDelay(delayMs: number): void {
-    const now = this.nowMs();
-    this.maxDelayMs = Math.max(this.maxDelayMs, delayMs);
-    this.parts.metrics.eventLoopDelay.observe(delayMs / 1_000);
-    this.delay.recordDelay(delayMs, now);
-    const { orders, reads } = this;
-    if (orders.inFlight === 0) this.orderLimit.recordRest(now);
-    if (reads.inFlight === 0) this.readLimit.recordRest(now);
-    const { ordersInFlight, readsInFlight } = this.parts.config;
-    const kinds = [
-      { inFlight: orders.inFlight, limit: orders.max, max: ordersInFlight },
-      { inFlight: reads.inFlight, limit: reads.max, max: readsInFlight },
-    ];
-    this.overload.update(kinds, now);
-    this.rush.update(orders, delayMs, now);
-    const { requestsLimit, requestsInFlight } = this.parts.metrics;
-    requestsLimit.set({ kind: 'order' }, orders.max);
-    requestsLimit.set({ kind: 'read' }, reads.max);
-    requestsInFlight.set({ kind: 'order' }, orders.inFlight);
-    requestsInFlight.set({ kind: 'read' }, reads.inFlight);
-  }
-
-  /**
-   * Runs the work of one order.
-   *
-   * @throws Problem `overloaded`, before the order has any effect
-   */
-  async order<T>(work: () => Promise<T>, protocol?: CommitProtocolName): Promise<T> {
-    const prepared = protocol === '2pc' || protocol === '3pc' ? this.preparedLimit : undefined;
-    if (this.orders.isFull || (prepared?.isFull === true && this.parts.settings.sheds))
-      throw this.refusal('order');
-    this.orders.enter();
-    const beganAtMs = this.nowMs();
-    prepared?.enter(beganAtMs);
-    let hasFailed = true;
-    try {
-      const result = await work();
-      hasFailed = false;
-      if (this.nowMs() - beganAtMs < this.parts.orderDeadlineMs / 2)
-        this.rush.recordOrderInTime(this.nowMs());
-      return result;
-    } finally {
-      prepared?.leave(beganAtMs, this.nowMs(), hasFailed);
-      this.orderLimit.recordWork(beganAtMs, this.nowMs(), this.orders.inFlight);
-      this.orders.leave();
-    }
-  }
-
-  /** Counts a read as in flight. @returns the function that ends it */
-  enterRead(): () => void {
-    const beganAtMs = this.nowMs();
-    this.reads.enter();
-    return () => {
-      this.readLimit.recordWork(beganAtMs, this.nowMs(), this.reads.inFlight);
-      this.reads.leave();
-    };
-  }
-
-  /** Whether the front door should send fewer requests. */
-  get isOverloaded(): boolean {
-    return this.overload.isOverloaded;
-  }
-
-  /** Whether the front door should let fewer pages through. */
-  get isInRush(): boolean {
-    return this.rush.lasts;
-  }
-
-  /** Whether to serve stale pages: too many reads are in flight, or orders need the capacity. */
-  get shouldServeStale(): boolean {
-    const { settings, doOrdersNeedCapacity } = this.parts;
-    if (!settings.sheds) return false;
-    const { inFlight, max } = this.reads;
-    if (inFlight > max || (inFlight > max / busyShare && this.delay.stands(this.nowMs()))) return true;
-    return doOrdersNeedCapacity?.() === true;
-  }
-
-  /** Whether to reject reads that need a current value. */
-  get shouldRejectReads(): boolean {
-    return this.parts.settings.sheds && this.reads.inFlight > this.reads.max;
-  }
-
   /** Counts a rejection, and returns its problem. */
-  refusal(kind: 'order' | 'read'): Problem {
+  refusal(kind: RequestKind): Problem {
     this.parts.metrics.requestsShed.inc({ kind, how: 'refused' });
     return overloaded;
   }
@@ -184,5 +175,48 @@ export class Admission {
   /** Counts a stale response. */
   degraded(): void {
     this.parts.metrics.requestsShed.inc({ kind: 'read', how: 'degraded' });
+  }
+
+  private get doOwnOrdersWait(): boolean {
+    return this.isRecent(Math.max(this.ordersWaitedAtMs, this.orders.lateAtMs));
+  }
+
+  private isRecent(atMs: number): boolean {
+    return this.machine.nowMs() - atMs < calmMs;
+  }
+
+  private nextReadsPerTick(): number {
+    const { settings, areOrdersOverloaded } = this.parts;
+    if (!settings.sheds) return Infinity;
+    const doOrdersWait = this.doOwnOrdersWait || areOrdersOverloaded?.() === true;
+    // Twice the reads that have started leave room for their fluctuation.
+    const needed = Math.max(pace.min, 2 * this.readsInThisTick);
+    if (!doOrdersWait && this.readsPerTick > needed) return Infinity;
+    // Orders that wait for a slow or stopped service would gain nothing from fewer reads.
+    if (!this.machine.isCpuBusy()) return Math.ceil(this.readsPerTick * pace.increaseWithRoom);
+    if (!doOrdersWait) return Math.ceil(this.readsPerTick * pace.increase);
+    return Math.max(pace.min, Math.floor(Math.min(this.readsPerTick, needed) * pace.decrease));
+  }
+
+  private planTurn(): void {
+    if (this.isTurnPlanned) return;
+    this.isTurnPlanned = true;
+    this.machine.soon(() => this.turn());
+  }
+
+  private turn(): void {
+    const nowMs = this.machine.nowMs();
+    const perTurn = this.hasNewConnection ? maxReadsAfterConnection : maxReadsPerTurn;
+    const leftInTick = this.readsPerTick - this.readsInThisTick;
+    const maxReads = this.parts.settings.sheds ? Math.min(perTurn, leftInTick) : Infinity;
+    this.isTurnPlanned = this.hasNewConnection = false;
+    this.orders.advance(nowMs, Infinity);
+    const started = this.reads.advance(nowMs, maxReads, leftInTick <= perTurn);
+    this.readsInThisTick += started;
+    if (started === perTurn && this.reads.waiting > 0) this.planTurn();
+  }
+
+  private queueOf(kind: RequestKind): RequestQueue {
+    return kind === 'order' ? this.orders : this.reads;
   }
 }

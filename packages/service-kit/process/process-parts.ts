@@ -102,7 +102,7 @@ export function createProcessParts(config: ProcessConfig): ProcessParts {
     orderDeadlineMs: config.order.deadlineMs,
     settings,
     metrics,
-    doOrdersNeedCapacity: () => membershipView.needsCapacity('order'),
+    areOrdersOverloaded: () => membershipView.isOverloaded('order'),
   });
   const known = new KnownCallees(config.peers, config.balancing.grpc, config.canaries);
   const isRpc = config.transport === 'rpc';
@@ -171,11 +171,10 @@ function newHeartbeats({ admission, ...parts }: HeartbeatParts): HeartbeatSender
   const { peers, service } = parts.config;
   const [controlPlane] = peers.get('control-plane') ?? [];
   if (controlPlane === undefined || service === 'control-plane') return undefined;
-  const inFlight = (): number => admission.orders.inFlight + admission.reads.inFlight;
+  const inFlight = (): number => admission.inFlight;
   const isOverloaded = (): boolean => admission.isOverloaded;
-  const isInRush = (): boolean => admission.isInRush;
   const takeMaxDelayMs = (): number => admission.takeMaxDelayMs();
-  return new HeartbeatSender({ ...parts, controlPlane, inFlight, isOverloaded, isInRush, takeMaxDelayMs });
+  return new HeartbeatSender({ ...parts, controlPlane, inFlight, isOverloaded, takeMaxDelayMs });
 }
 
 class ProcessPartsModule {}

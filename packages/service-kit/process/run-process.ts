@@ -19,6 +19,9 @@ import { Schemas, schemasByDatabase, type SchemaMigrations } from './schemas.js'
 import { startTracing } from '../spans/start-tracing.js';
 import { tracer } from '../spans/tracer.js';
 
+/** nginx can open all its connections to an instance at once. Beyond this number, they would time out. */
+const maxUnacceptedConnections = 4_096;
+
 /** The service-specific parts of a process. */
 export interface ServiceDefinition {
   readonly name: ServiceName;
@@ -108,7 +111,7 @@ async function start(service: ServiceDefinition, parts: ProcessParts): Promise<R
     if (isControlled(service.name)) serveControl(serviceServer, parts.control);
     await serviceServer.listen(callAddress);
   }
-  await app.listen(config.http.port, config.http.host);
+  await app.listen({ port: config.http.port, host: config.http.host, backlog: maxUnacceptedConnections });
   parts.heartbeats?.start();
   return { app, extension };
 }

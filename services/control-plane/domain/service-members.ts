@@ -59,7 +59,6 @@ export interface MemberReport {
   readonly weight: number;
   readonly slowStartShare: number;
   readonly overloaded: boolean;
-  readonly inRush?: boolean | undefined;
   readonly phi: number;
   readonly missedBeats: number;
   readonly load: number;

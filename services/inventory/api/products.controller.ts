@@ -35,10 +35,11 @@ export class ProductsController {
     @Param('sku', { schema: skuSchema }) sku: string,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Product> {
-    if (this.admission.shouldServeStale) {
+    const { lateness } = reply.request.ticket;
+    if (lateness !== 'in-time') {
       const stale = await readStaleProduct(this.cache, this.reader, sku);
       if (stale !== undefined) return this.degrade(stale, reply);
-      if (this.admission.shouldRejectReads) throw this.admission.refusal('read');
+      if (lateness === 'overdue') throw this.admission.refusal('read');
     }
     const product = await readProduct(this.products, this.cache, this.reader, sku);
     if (product === undefined) throw new Problem('not-found', `The product ${sku} does not exist`);

@@ -54,6 +54,7 @@ export class OrdersController {
       items: body.items,
     };
     const placed = await this.admission.order(
+      http.ticket,
       () => this.placeOrder.place(request, deadlineAtMs),
       request.protocol,
     );

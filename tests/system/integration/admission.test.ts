@@ -1,7 +1,7 @@
 import Fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { admitRequest } from '#service-kit/http/admission-hooks.js';
-import { Admission } from '#service-kit/overload/admission.js';
+import { Admission, tickMs } from '#service-kit/overload/admission.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newMetricsForTest } from './postgres-for-test.js';
 
@@ -11,6 +11,7 @@ const deadlineMs = 10_000;
 describe('admission of requests', () => {
   let fastify: FastifyInstance;
   let admission: Admission;
+  let ticks: NodeJS.Timeout;
   let url: string;
   let bodies: number;
   let release: () => void;
@@ -20,24 +21,28 @@ describe('admission of requests', () => {
     const released = new Promise<void>((resolve) => (release = resolve));
     const config = { enabled: true, ordersInFlight: 1, readsInFlight: 2 };
     admission = new Admission({ config, orderDeadlineMs: 2_000, settings: { sheds: true }, metrics });
+    ticks = setInterval(() => admission.tick(0), tickMs);
     fastify = Fastify({ forceCloseConnections: true });
-    fastify.addHook('onRequest', (request, reply, next) => {
-      if (admitRequest(request, reply, admission, metrics)) next();
-    });
+    fastify.addHook('onRequest', (request, reply, next) =>
+      admitRequest(request, reply, { admission, metrics }, 'close', next),
+    );
     bodies = 0;
     fastify.addHook('preValidation', (_request, _reply, next) => {
       bodies += 1;
       next();
     });
-    fastify.post('/api/orders', () => admission.order(() => released.then(() => ({ placed: true }))));
+    fastify.post('/api/orders', ({ ticket }) =>
+      admission.order(ticket, () => released.then(() => ({ placed: true }))),
+    );
     fastify.get('/api/orders', () => released.then(() => ({ items: [] })));
-    fastify.get('/api/products/:sku', () => ({ pressed: admission.shouldServeStale }));
+    fastify.get('/api/products/:sku', ({ ticket }) => ({ lateness: ticket.lateness }));
     fastify.get('/healthz', () => ({ status: 'ok' }));
     url = await fastify.listen({ host: '127.0.0.1', port: 0 });
   });
 
   afterEach(async () => {
     release();
+    clearInterval(ticks);
     await fastify.close();
   });
 
@@ -50,7 +55,7 @@ describe('admission of requests', () => {
   const until = (what: string, holds: () => boolean): Promise<unknown> =>
     waitUntil(what, deadlineMs, () => holds() || undefined);
 
-  it('rejects orders above the limit before it reads the body', async () => {
+  it('rejects an order that finds no place in time, before it reads the body', async () => {
     const first = post();
     await until('an order is in flight', () => admission.orders.inFlight === 1);
     const second = await post();
@@ -74,12 +79,12 @@ describe('admission of requests', () => {
     await until('it has ended', () => admission.orders.inFlight === 0);
   });
 
-  it('rejects reads above the limit unless a stale response is possible, and never a health check', async () => {
+  it('rejects a read that finds no place in time unless a stale response is possible, and never a health check', async () => {
     const reads = [fetch(`${url}/api/orders`), fetch(`${url}/api/orders`)];
     await until('two reads are in flight', () => admission.reads.inFlight === 2);
     expect((await fetch(`${url}/api/orders`)).status).toBe(503);
     const product = await fetch(`${url}/api/products/MUG`);
-    expect([product.status, await product.json()]).toEqual([200, { pressed: true }]);
+    expect([product.status, await product.json()]).toEqual([200, { lateness: 'overdue' }]);
     expect((await fetch(`${url}/healthz`)).status).toBe(200);
     release();
     for (const read of reads) expect((await read).status).toBe(200);

@@ -44,8 +44,6 @@ export class FrontDoorForTest {
   areBroken = false;
   /** Returns true for a request that the instance accepts and never answers. */
   ignores: (address: string, request: IncomingMessage) => boolean = () => false;
-  /** Headers of the instances' responses. */
-  headers: Readonly<Record<string, string>> = {};
   /** For the next configuration. */
   trustedProxies: readonly string[] = [];
 
@@ -190,7 +188,6 @@ export class FrontDoorForTest {
 
   private async answerWith(response: ServerResponse, address: string): Promise<void> {
     await this.gate;
-    for (const [name, value] of Object.entries(this.headers)) response.setHeader(name, value);
     setTimeout(() => response.end(address), this.tookMs.get(address) ?? 0);
   }
 

@@ -232,8 +232,8 @@ async function rest({ control }: LabHost, emit: (event: BaseEvent) => void): Pro
 async function isAtRest(client: MembersClient): Promise<boolean> {
   const { members } = await client.list();
   return members.every(
-    ({ service, inFlight, load, overloaded, inRush }) =>
-      service === 'control-plane' || (inFlight === 0 && load < restingLoad && !overloaded && inRush !== true),
+    ({ service, inFlight, load, overloaded }) =>
+      service === 'control-plane' || (inFlight === 0 && load < restingLoad && !overloaded),
   );
 }
 

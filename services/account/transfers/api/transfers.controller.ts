@@ -55,6 +55,7 @@ export class TransfersController {
       isDefaultProtocol: body.protocol === undefined,
     };
     const sent = await this.admission.order(
+      reply.request.ticket,
       () => this.sendTransfer.send(request, Date.now() + deadlineMs),
       request.askedProtocol,
     );

@@ -1,0 +1,132 @@
+import { AdaptiveLimit } from './adaptive-limit.js';
+
+/** A request that asks for admission. The queue calls at most one of its functions, once. */
+export interface Applicant {
+  /** True if the request may get a stale response instead of a rejection. */
+  readonly mayBeStale: boolean;
+  start(): void;
+  reject(): void;
+}
+
+/** `late`: a stale response is preferred. `overdue`: only a stale response is allowed. */
+export type Lateness = 'in-time' | 'late' | 'overdue';
+
+/** The place of a request, first in the queue and then among the requests in flight. */
+export class Ticket {
+  lateness: Lateness = 'in-time';
+  startedAtMs: number | undefined;
+  /** The connection, and any work that can outlive it. */
+  holders = 1;
+
+  constructor(
+    readonly applicant: Applicant,
+    readonly arrivedAtMs: number,
+  ) {}
+}
+
+interface RequestQueueOptions {
+  readonly maxInFlight: number;
+  /** Time in which a request should be answered, including its wait. */
+  readonly inTimeMs: number;
+  readonly sheds: () => boolean;
+  readonly isCpuBusy: () => boolean;
+}
+
+/** Bounds the memory, as a multiple of `maxInFlight`. The front door's limits are lower. */
+const maxWaitingFactor = 32;
+/** Shares of `inTimeMs`: a request may always wait for the first, and is late after the second. */
+const minWaitShare = 1 / 5;
+const lateShare = 1 / 2;
+/**
+ * Acceptable average duration of the work, as shares of `inTimeMs`. While the CPU has room, slow work probably waits for
+ * another service, and fewer requests in flight would not make it faster.
+ */
+const targetShare = { busy: 2 / 3, withRoom: 3 / 2 };
+/** Weight of each request in the usual duration. */
+const smoothing = 1 / 32;
+
+/**
+ * The requests of one kind. They start in the order of their arrival, and are rejected only when they have waited so long
+ * that their response would be late. So a client that waits for each response is slowed down, instead of being rejected
+ * and returning at once. Pure: callers pass the time.
+ */
+export class RequestQueue {
+  inFlight = 0;
+  /** The last time at which a request that left the queue was late. */
+  lateAtMs = Number.NEGATIVE_INFINITY;
+  /** Since when requests have been waiting without a break. */
+  standsSinceMs: number | undefined;
+  readonly limit: AdaptiveLimit;
+  private readonly tickets: Ticket[] = [];
+  private usualMs = 0;
+
+  constructor(private readonly options: RequestQueueOptions) {
+    const { maxInFlight, inTimeMs, isCpuBusy } = options;
+    const isAcceptable = (meanMs: number): boolean => meanMs <= inTimeMs * targetShare.busy;
+    this.limit = new AdaptiveLimit({
+      max: maxInFlight,
+      targetMs: (meanMs) => inTimeMs * targetShare[isAcceptable(meanMs) || isCpuBusy() ? 'busy' : 'withRoom'],
+    });
+  }
+
+  get waiting(): number {
+    return this.tickets.length;
+  }
+
+  get isFull(): boolean {
+    return this.inFlight >= this.limit.limit && this.options.sheds();
+  }
+
+  add(applicant: Applicant, nowMs: number): Ticket {
+    const ticket = new Ticket(applicant, nowMs);
+    const { maxInFlight, sheds } = this.options;
+    if (this.waiting >= maxInFlight * maxWaitingFactor && sheds()) applicant.reject();
+    else this.tickets.push(ticket);
+    return ticket;
+  }
+
+  /**
+   * Rejects the overdue requests, and starts up to `maxStarts` others.
+   *
+   * @param isPaced true if `maxStarts` leaves CPU time to other work, so that there is enough for stale responses
+   * @returns the number of requests that have started in time
+   */
+  advance(nowMs: number, maxStarts: number, isPaced = false): number {
+    const { inTimeMs, sheds } = this.options;
+    const maxWaitMs = sheds() ? Math.max(inTimeMs * minWaitShare, inTimeMs - this.usualMs) : Infinity;
+    const allowsStale = isPaced || this.isFull;
+    let started = 0;
+    for (let ticket = this.tickets[0]; ticket !== undefined; ticket = this.tickets[0]) {
+      const waitedMs = nowMs - ticket.arrivedAtMs;
+      const isOverdue = waitedMs > maxWaitMs;
+      if (ticket.holders > 0 && !isOverdue && (started >= maxStarts || this.isFull)) break;
+      this.tickets.shift();
+      if (ticket.holders === 0) continue;
+      if (isOverdue || waitedMs > inTimeMs * lateShare) {
+        this.lateAtMs = nowMs;
+        if (sheds()) ticket.lateness = isOverdue ? 'overdue' : 'late';
+      }
+      if (!isOverdue) started += 1;
+      if (!isOverdue || (allowsStale && ticket.applicant.mayBeStale)) this.start(ticket, nowMs);
+      else ticket.applicant.reject();
+    }
+    this.standsSinceMs = this.waiting === 0 ? undefined : (this.standsSinceMs ?? nowMs);
+    return started;
+  }
+
+  /** Call this once for each holder of the ticket. A request that still waits will not start. */
+  release(ticket: Ticket, nowMs: number): void {
+    ticket.holders -= 1;
+    if (ticket.holders > 0 || ticket.startedAtMs === undefined || ticket.lateness === 'overdue') return;
+    this.usualMs += (nowMs - ticket.startedAtMs - this.usualMs) * smoothing;
+    this.limit.recordWork(ticket.startedAtMs, nowMs, this.inFlight);
+    this.inFlight -= 1;
+  }
+
+  /** An overdue request takes no place, since it may only look into the cache. */
+  private start(ticket: Ticket, nowMs: number): void {
+    ticket.startedAtMs = nowMs;
+    if (ticket.lateness !== 'overdue') this.inFlight += 1;
+    ticket.applicant.start();
+  }
+}

@@ -5,19 +5,34 @@ import { Controller, Get, Module, NotFoundException, Param } from '@nestjs/commo
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Redis } from 'ioredis';
+import pg from 'pg';
+
+/** As in the shop. */
+const ttlSeconds = 10;
+const poolSize = 8;
 
 const redis = new Redis(Number(process.argv[2]), '127.0.0.1', {
   password: process.env['REDIS_PASSWORD'] ?? '',
   enableAutoPipelining: true,
 });
 
+const database = new pg.Pool({ connectionString: process.env['DATABASE_URL'], max: poolSize });
+const bySku = {
+  name: 'product',
+  text: 'SELECT sku, name, price_minor::int AS "priceMinor", available::int FROM inventory.products WHERE sku = $1',
+};
+
 @Controller('api/products')
 class ProductsController {
   @Get(':sku')
   async show(@Param('sku') sku: string): Promise<unknown> {
-    const product = await redis.get(`plain-nest:${sku}`);
-    if (product === null) throw new NotFoundException();
-    return JSON.parse(product);
+    const key = `plain-nest:${sku}`;
+    const cached = await redis.get(key);
+    if (cached !== null) return JSON.parse(cached);
+    const [product] = (await database.query({ ...bySku, values: [sku] })).rows;
+    if (product === undefined) throw new NotFoundException();
+    await redis.set(key, JSON.stringify(product), 'EX', ttlSeconds);
+    return product;
   }
 }
 

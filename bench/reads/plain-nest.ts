@@ -1,7 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Redis } from 'ioredis';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { ForkedProcess } from '#shop-access/forked-process.js';
@@ -14,6 +13,13 @@ import { answersOk } from '#launcher/system/readiness.js';
 const instanceCount = 2;
 const startMs = 10_000;
 
+/** The shop's own Redis, and its database of the products. */
+interface PeerStores {
+  readonly redisPort: number;
+  readonly redisPassword: string;
+  readonly databaseUrl: string;
+}
+
 /** The peer for reads: instances of plain-nest-service.ts behind an nginx that has only keep-alive. */
 export class PlainNest {
   private constructor(
@@ -23,19 +29,18 @@ export class PlainNest {
   ) {}
 
   /**
-   * @param products the JSON of each product, by its sku
+   * @param path of a product, which shows when the peer is ready
    * @param folder for the files of nginx
    */
-  static async start(
-    products: ReadonlyMap<string, string>,
-    { port: redisPort, password }: { readonly port: number; readonly password: string },
-    folder: string,
-  ): Promise<PlainNest> {
-    const redis = new Redis(redisPort, '127.0.0.1', { password });
-    await redis.mset([...products].flatMap(([sku, json]) => [`plain-nest:${sku}`, json]));
-    redis.disconnect();
+  static async start(path: string, stores: PeerStores, folder: string): Promise<PlainNest> {
+    const { redisPort, redisPassword, databaseUrl } = stores;
     const program = join(import.meta.dirname, 'plain-nest-service.js');
-    const env = { ...process.env, NODE_ENV: 'production', REDIS_PASSWORD: password };
+    const env = {
+      ...process.env,
+      NODE_ENV: 'production',
+      REDIS_PASSWORD: redisPassword,
+      DATABASE_URL: databaseUrl,
+    };
     const instances = Array.from(
       { length: instanceCount },
       () => new ForkedProcess('Plain Nest', program, [String(redisPort)], { env, execArgv: [] }),
@@ -48,7 +53,6 @@ export class PlainNest {
     const command = findServer('nginx');
     const args = ['-p', `${folder}/`, '-c', 'nginx.conf', ...errorLogArguments(command)];
     const peer = new PlainNest(port, instances, spawn(command, args, { stdio: 'ignore' }));
-    const path = `/api/products/${[...products.keys()][0]}`;
     if (await waitFor(() => answersOk(port, path), { timeoutMs: startMs })) return peer;
     peer.close();
     throw new Failure('Plain Nest does not respond through its nginx.');

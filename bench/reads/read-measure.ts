@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { listProducts } from '#client/products.js';
 import { invariant } from '#protocols/assert.js';
+import { databaseEnvironment } from '#launcher/postgres/roles.js';
 import { redisPasswordPath } from '#launcher/servers/redis.js';
 import { readOrMakeSecret } from '#launcher/state/state-folder.js';
 import type { BenchShop } from '../shop/bench-shop.js';
@@ -47,14 +48,14 @@ export class ReadMeasure {
     const catalogue = await listProducts(new FrontDoorClient(`http://127.0.0.1:${shop.port}`));
     const products = catalogue.slice(0, choice.products);
     invariant(products.length === choice.products, 'the shop lists all products');
-    const bodies = new Map(products.map((product) => [product.sku, JSON.stringify(product)]));
     const folder = mkdtempSync(join(tmpdir(), 'tristate-wrk-'));
     const paths = products.map(({ sku }) => `/api/products/${sku}`);
     writeFileSync(join(folder, 'products.lua'), renderWrkScript(paths, choice.pathOrder));
     const redis = shop.processes.find(({ kind }) => kind === 'redis');
     invariant(redis !== undefined, 'the shop has a cache');
-    const password = readOrMakeSecret(redisPasswordPath(shop.shop.state));
-    const peer = await PlainNest.start(bodies, { port: redis.port, password }, folder);
+    const redisPassword = readOrMakeSecret(redisPasswordPath(shop.shop.state));
+    const stores = { redisPort: redis.port, redisPassword, databaseUrl: inventoryUrlOf(shop) };
+    const peer = await PlainNest.start(paths[0] ?? '', stores, folder);
     return new ReadMeasure(wrk, shop, peer, folder);
   }
 
@@ -96,4 +97,16 @@ export class ReadMeasure {
     const cpuSeconds = cpuSecondsBetween(before, readCpuSeconds(counted))['instances'] ?? 0;
     return { readsPerSecond, p50Ms, p99Ms, cpuMicros: (cpuSeconds * 1e6) / (readsPerSecond * seconds) };
   }
+}
+
+function inventoryUrlOf({ shop, postgresPort: port }: BenchShop): string {
+  const environment = databaseEnvironment(shop.state, {
+    database: 'inventory',
+    role: 'inventory',
+    poolSize: 1,
+    port,
+  });
+  const url = new URL(environment['TRISTATE_DATABASE_URL'] ?? '');
+  url.password = readFileSync(environment['TRISTATE_DATABASE_PASSWORD_FILE'] ?? '', 'utf8').trim();
+  return url.href;
 }

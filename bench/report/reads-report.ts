@@ -9,7 +9,7 @@ export function readTable(result: ReadsResult): Table {
   const method =
     `wrk reads products over ${connections} connections, in turn or by Zipf's law (*skewed*). *Plain Nest* is a controller on ` +
     'Fastify that gets the product from Redis with ioredis, in two instances behind an nginx with only keep-alive. It has ' +
-    'no metrics, validation, sessions or load shedding, and its entries never expire. The shop idles during its rounds. ' +
+    'no metrics, validation, sessions or load shedding. Its entries expire after 10 s, and a miss reads PostgreSQL. The shop idles during its rounds. ' +
     `${describeRounds(cases[0]?.rounds.length ?? 0, result)} Each ratio is taken within a round.`;
   const over =
     (read: (round: ReadRound) => number, digits: number) =>

@@ -25,6 +25,8 @@ export interface BaseResult {
   readonly capacity: Summary;
   /** Orders per second that the shop confirms in time when it gets no other request. */
   readonly orderThroughput: number;
+  /** The same beside the excess of the overload, if nginx rejects all of it. No shedding can keep more on this machine. */
+  readonly orderLimit: number;
   readonly without: Summary;
   readonly with: Summary;
   /** The shop during load shedding, as a visitor in a process without other work sees it. */
@@ -83,7 +85,7 @@ const warmUpSeconds = 20;
 /** More would make the load tester the slowest part. */
 const maxPerSecond = 6_000;
 const minShareOfFactor = 0.95;
-/** nginx has 2 × 2,048 connections, half of them to the services. */
+/** More than the requests that nginx lets wait during an overload. */
 const maxConnections = 1_500;
 const settleMs = 30_000;
 const restMs = 90_000;
@@ -124,6 +126,8 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
     const capacity = await offer(rate);
     emit({ kind: 'act', code: 'capacity', ...capacity });
     const perSecond = Math.min(maxPerSecond, factor * rate);
+    const orderLimit = await measureOrderLimit(plan, perSecond - orderThroughput, signal);
+    await rest(host, emit);
 
     emit({ kind: 'step', code: 'overload', perSecond, seconds });
     const without = await offer(perSecond);
@@ -147,6 +151,7 @@ export const baseLab: Lab<typeof params, BaseEvent, BaseResult> = {
       atOnce,
       capacity,
       orderThroughput,
+      orderLimit,
       without,
       with: shedding,
       observed,
@@ -178,14 +183,28 @@ async function openLoop(plan: Plan, rate: number, options: RunOptions): Promise<
 }
 
 /** Returns the orders per second that are confirmed in time, if visitors only order, and each waits for the response. */
-async function measureOrderThroughput(plan: Plan, signal: AbortSignal): Promise<number> {
+async function measureOrderThroughput(
+  plan: Plan,
+  signal: AbortSignal,
+  visitors = orderingAtOnce,
+): Promise<number> {
   const kinds = plan.kinds.filter(({ name }) => name === 'order');
   let confirmed = 0;
-  for (const connections of orderingAtOnce) {
+  for (const connections of visitors) {
     const { orders } = await runLoad({ ...plan, kinds, loop: { kind: 'closed', connections } }, { signal });
     confirmed = Math.max(confirmed, orders.confirmed);
   }
   return (1_000 * confirmed) / plan.durationMs;
+}
+
+/** Returns the order throughput that remains beside the cost of sending requests which nginx answers by itself. */
+async function measureOrderLimit(plan: Plan, excessPerSecond: number, signal: AbortSignal): Promise<number> {
+  const kinds = [
+    { name: 'excess', weight: 1, method: 'GET', paths: ['/no-such-page'], expected: [404] },
+  ] as const;
+  const excess = openLoop({ ...plan, kinds }, Math.max(1, Math.round(excessPerSecond)), { signal });
+  const [limit] = await Promise.all([measureOrderThroughput(plan, signal, orderingAtOnce.slice(-1)), excess]);
+  return limit;
 }
 
 /** The search of `tristate load --find-capacity`, with the requests of these visitors. */

@@ -29,6 +29,7 @@ const result: BaseResult = {
   atOnce: 48,
   capacity: summary({ good: 200 }, { good: 800 }),
   orderThroughput: 125,
+  orderLimit: 100,
   without: summary({ good: 20, pending: 100, timeout: 680 }, { good: 400, timeout: 2_800 }),
   with: summary({ good: 180, refused: 620 }, { good: 1_000, degraded: 2_000, failed: 200 }),
   observed: summary({ good: 10, refused: 30 }, { good: 100, refused: 60 }),
@@ -60,6 +61,10 @@ describe('the report of an overload', () => {
       ['-', '-', '30 ms'],
       ['-', '-', '60 ms'],
     ]);
+  });
+
+  test('compares the kept orders with the limit of the machine', () => {
+    expect(lines.at(-1)).toMatch(/leaves 100 of them .* kept 90 % of that/);
   });
 
   test('heads each load with the factor that was offered, not the one that was asked for', () => {

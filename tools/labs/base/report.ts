@@ -22,6 +22,9 @@ export const baseReport: LabReport = labReport(baseLab, {
 /** A column for each load. */
 function renderLoads(result: BaseResult): string {
   const { deadlineMs, capacity, observed } = result;
+  const shareOfLimit = Math.round(
+    (100 * result.with.order.goodputPerSecond) / Math.max(1, result.orderLimit),
+  );
   const columns = [capacity, result.without, result.with];
   const rowsOf = (kind: 'order' | 'page', title: string): string[][] => {
     const row = (name: string, ending: Ending): string[] => [
@@ -59,6 +62,7 @@ function renderLoads(result: BaseResult): string {
     '',
     `Good is a response within ${deadlineMs} ms.`,
     `The order throughput is ${whole(result.orderThroughput)} good orders per second, measured without any pages.`,
+    `Sending and rejecting the excess leaves ${whole(result.orderLimit)} of them on this machine. Shedding kept ${shareOfLimit} % of that.`,
   ].join('\n');
 }
 

@@ -154,6 +154,8 @@ export class Cache<Value> {
    * there is none.
    */
   async peek(id: string): Promise<Found<Value> | undefined> {
+    const recent = this.recent.find(id, startPositionKey);
+    if (recent !== undefined) return this.foundIn(recent.entry, recent.value, 'degraded');
     const held = await this.entries.lookUp(id);
     const shared = held?.text === null || held === undefined ? undefined : parseEntry(held.text);
     for (const entry of [shared, this.fallback.last(id)]) {

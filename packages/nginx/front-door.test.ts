@@ -114,10 +114,10 @@ describe('the front door', () => {
       return lines.slice(0, lines.indexOf('\n    }')).match(/limit_conn .*;/g) ?? [];
     };
     expect(limitsOf('~ "^/api/orders(/|$)"')).toEqual([
-      'limit_conn order_reads 3072;',
-      'limit_conn orders 512;',
+      'limit_conn order_reads 1536;',
+      'limit_conn orders 384;',
     ]);
-    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 768;', 'limit_conn orders 512;']);
+    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 256;', 'limit_conn orders 384;']);
     expect(/location ~ "\^\/control[^}]+limit_conn/.test(renderFrontDoor(services))).toBe(false);
   });
 
@@ -153,12 +153,12 @@ describe('the front door', () => {
     expect(pressedWith('inventory', 'order')).toEqual(['inventory', 'order']);
   });
 
-  test('always applies the lower limit of reads if there is no control plane', () => {
+  test('has fixed lower limits if there is no control plane', () => {
     const rendered = renderFrontDoor({
       ...services,
       upstreams: new Map([['monolith', copies(20001, 20002)]]),
     });
-    expect(rendered).toContain('limit_conn orders 512;');
+    expect(rendered).toContain('limit_conn orders 128;');
     expect(rendered).toContain('limit_conn inventory_reads 768;');
   });
 

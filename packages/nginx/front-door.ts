@@ -202,7 +202,7 @@ function serverLines(door: SplitDoor): string[] {
   return [
     'server {',
     ...indent([
-      `listen ${door.listen};`,
+      `listen ${door.listen} backlog=4096;`,
       'server_name _;',
       '',
       ...realAddressLines(door),

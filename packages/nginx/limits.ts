@@ -27,7 +27,14 @@ const maxOpenReadsOfAddedService = 1_000;
  * Requests that nginx passes on, as multiples of those that the instances run at once. The others wait in the instances,
  * which decide by the waiting time. So these limits only bound the memory, and make the rejection of a flood cheap.
  */
-const passedOn = { orders: 4, reads: 12, readsUnderPressure: 3 };
+const passedOn = {
+  usual: { orders: 3, reads: 6 },
+  underPressure: { orders: 3, reads: 1 },
+  withoutReports: { orders: 1, reads: 3 },
+};
+
+/** Under pressure, the next read of a connection waits. Otherwise a rejected client would return at once, and keep nginx busy. */
+const maxReadsPerConnection = '10r/s';
 
 /** A single instance, such as that of search, must be able to hold as many clients as the usual pair. */
 const minInstancesForReads = 2;
@@ -39,6 +46,15 @@ export function servicesUnderPressure({ limits, services, upstreams }: Limited):
     ? limitedServices(services).filter(isOverloaded)
     : [];
 }
+
+const connectionRateLines = [
+  'map $counted_read $reading_connection {',
+  '  read $connection;',
+  '  default "";',
+  '}',
+  `limit_req_zone $reading_connection zone=reading_connections:1m rate=${maxReadsPerConnection};`,
+  'limit_req_log_level info;',
+];
 
 /** Defines the keys of the limits. nginx does not count requests with an empty key. */
 export function limitZoneLines(door: Limited): string[] {
@@ -58,6 +74,7 @@ export function limitZoneLines(door: Limited): string[] {
     ...(services.includes('order') ? [zoneLine('orders', '$counted_order')] : []),
     'limit_conn_status 503;',
     'limit_conn_log_level info;',
+    ...(looksForPressure(door) ? connectionRateLines : []),
     '',
   ];
 }
@@ -79,18 +96,20 @@ export function pressureLines(door: Limited): string[] {
 
 /** For the location of a service, which passes requests to its instances. */
 export function limitLines(door: Limited, service: string, upstream: string): string[] {
-  // Without reports of overload, the limits must always be low.
-  if (!looksForPressure(door)) return limitLinesUnderPressure(door, service, upstream);
+  if (!looksForPressure(door)) return connectionLimits(door, service, upstream, passedOn.withoutReports);
   return [
     `set $service ${service};`,
     `if (-f $document_root/${service}) { return ${internalStatus.overloaded}; }`,
-    ...connectionLimits(door, service, upstream, passedOn.reads),
+    ...connectionLimits(door, service, upstream, passedOn.usual),
   ];
 }
 
 /** For the location that replaces it while the service is overloaded. */
 export function limitLinesUnderPressure(door: Limited, service: string, upstream: string): string[] {
-  return connectionLimits(door, service, upstream, passedOn.readsUnderPressure);
+  return [
+    'limit_req zone=reading_connections burst=10;',
+    ...connectionLimits(door, service, upstream, passedOn.underPressure),
+  ];
 }
 
 /** Whether the configuration has locations and files for overloaded services. */
@@ -98,16 +117,22 @@ export function looksForPressure({ limits, upstreams }: Limited): boolean {
   return limits?.enabled === true && upstreams.has('control-plane');
 }
 
-function connectionLimits(door: Limited, service: string, upstream: string, readsFactor: number): string[] {
+function connectionLimits(
+  door: Limited,
+  service: string,
+  upstream: string,
+  factors: typeof passedOn.usual,
+): string[] {
   const { limits } = door;
   if (limits?.enabled !== true) return [];
   if (!isBuiltIn(service)) return [`limit_conn ${readZone(service)} ${maxOpenReadsOfAddedService};`];
   const copies = copiesOf(door, upstream);
   return [
-    `limit_conn ${readZone(service)} ${Math.max(minInstancesForReads, copies) * readsFactor * limits.readsInFlight};`,
-    ...(service === 'order'
-      ? [`limit_conn orders ${copies * passedOn.orders * limits.ordersInFlight};`]
-      : []),
+    // Otherwise nginx would replace the connection of each client that gives up, and new connections would pile up in
+    // front of a busy instance, where no limit counts them. Account must notice such a client, to skip its password hash.
+    ...(service === 'account' ? [] : ['proxy_ignore_client_abort on;']),
+    `limit_conn ${readZone(service)} ${Math.max(minInstancesForReads, copies) * factors.reads * limits.readsInFlight};`,
+    ...(service === 'order' ? [`limit_conn orders ${copies * factors.orders * limits.ordersInFlight};`] : []),
   ];
 }
 

@@ -10,8 +10,9 @@ const minShare = 1 / 4;
 const minSamples = 8;
 /** Late work for a shorter time is a burst, whose queue drains without a lower limit. */
 const windowMs = 500;
-/** Factor by which a limit grows in each window without late work. */
+/** Factors by which a limit grows in each window without late work, and with work that is far from late. */
 const growth = 1.2;
+const maxGrowth = 2;
 /** Bounds of the factor by which a limit shrinks in one step. */
 const maxShrinkFactor = 0.9;
 const minShrinkFactor = 0.25;
@@ -45,10 +46,6 @@ export class AdaptiveLimit {
     return Math.floor(this.current);
   }
 
-  get hasShrunk(): boolean {
-    return this.current < this.options.max;
-  }
-
   /** Records ended work, and the work in flight at its end. Times are in milliseconds. */
   recordWork(beganAtMs: number, endedAtMs: number, inFlight: number): void {
     // Work that began before the last change was measured under the old limit.
@@ -66,7 +63,10 @@ export class AdaptiveLimit {
     if (inTime < 1) {
       const shrinkage = Math.max(minShrinkFactor, Math.min(maxShrinkFactor, inTime));
       this.endWindow(Math.max(min, Math.min(this.current, this.maxInFlight) * shrinkage), endedAtMs);
-    } else this.endWindow(Math.min(max, this.current * growth), endedAtMs);
+    } else {
+      const factor = Math.min(maxGrowth, Math.max(growth, Math.sqrt(inTime)));
+      this.endWindow(Math.min(max, this.current * factor), endedAtMs);
+    }
   }
 
   /** Call this while no work is in flight. Without it, a limit that has shrunk would stay low until work arrives. */

@@ -21,10 +21,8 @@ const readInTimeMs = 500;
 export const tickMs = 50;
 const idleTickMs = 200;
 
-/** Orders that wait for a shorter time without a break are a burst (CoDel's interval). */
-const standingMs = 150;
 /** An overload is reported for this time after its last sign, so that several heartbeats carry it. */
-export const calmMs = 1_000;
+export const calmMs = 500;
 
 /**
  * Reads that start in one turn of the event loop. Their promises interleave, so each step runs for the whole batch while
@@ -35,7 +33,7 @@ const maxReadsPerTurn = 32;
 const maxReadsAfterConnection = 2;
 
 /** Factors by which the reads of a tick change, and the reads that always remain. */
-const pace = { decrease: 0.7, increase: 1.1, increaseWithRoom: 1.5, min: 2 };
+const pace = { decrease: 0.8, increase: 1.1, increaseWithRoom: 1.5, min: 2 };
 
 interface AdmissionParts {
   readonly config: OverloadConfig;
@@ -62,7 +60,6 @@ export class Admission {
   private readonly machine: Machine;
   private readsPerTick = Infinity;
   private readsInThisTick = 0;
-  private ordersWaitedAtMs = Number.NEGATIVE_INFINITY;
   private isTurnPlanned = false;
   private hasNewConnection = false;
   private maxDelayMs = 0;
@@ -141,8 +138,9 @@ export class Admission {
       requestsLimit.set({ kind }, limit.limit);
       requestsInFlight.set({ kind }, inFlight);
     }
-    const { standsSinceMs = nowMs, limit } = this.orders;
-    if (nowMs - standsSinceMs >= standingMs || limit.hasShrunk) this.ordersWaitedAtMs = nowMs;
+    // A standing queue of reads is normal with many clients, unless the reads stand because they give way.
+    if (this.readsInThisTick >= this.readsPerTick) this.reads.noteIfStanding(nowMs);
+    this.orders.noteIfStanding(nowMs);
     this.readsPerTick = this.nextReadsPerTick();
     this.readsInThisTick = 0;
     if (this.orders.waiting + this.reads.waiting > 0) this.planTurn();
@@ -156,7 +154,7 @@ export class Admission {
 
   /** True if the process gets more requests than it completes in time. */
   get isOverloaded(): boolean {
-    return this.doOwnOrdersWait || this.isRecent(this.reads.lateAtMs) || this.reads.limit.hasShrunk;
+    return this.isRecent(this.orders.lateAtMs) || this.isRecent(this.reads.lateAtMs);
   }
 
   /** Maximum delay of the event loop since the previous call. */
@@ -177,10 +175,6 @@ export class Admission {
     this.parts.metrics.requestsShed.inc({ kind: 'read', how: 'degraded' });
   }
 
-  private get doOwnOrdersWait(): boolean {
-    return this.isRecent(Math.max(this.ordersWaitedAtMs, this.orders.lateAtMs));
-  }
-
   private isRecent(atMs: number): boolean {
     return this.machine.nowMs() - atMs < calmMs;
   }
@@ -188,9 +182,9 @@ export class Admission {
   private nextReadsPerTick(): number {
     const { settings, areOrdersOverloaded } = this.parts;
     if (!settings.sheds) return Infinity;
-    const doOrdersWait = this.doOwnOrdersWait || areOrdersOverloaded?.() === true;
-    // Twice the reads that have started leave room for their fluctuation.
-    const needed = Math.max(pace.min, 2 * this.readsInThisTick);
+    const doOrdersWait = this.isRecent(this.orders.lateAtMs) || areOrdersOverloaded?.() === true;
+    // The margin leaves room for the fluctuation of the reads.
+    const needed = Math.max(pace.min, 1.25 * this.readsInThisTick);
     if (!doOrdersWait && this.readsPerTick > needed) return Infinity;
     // Orders that wait for a slow or stopped service would gain nothing from fewer reads.
     if (!this.machine.isCpuBusy()) return Math.ceil(this.readsPerTick * pace.increaseWithRoom);

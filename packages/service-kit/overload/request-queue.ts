@@ -34,14 +34,15 @@ interface RequestQueueOptions {
 
 /** Bounds the memory, as a multiple of `maxInFlight`. The front door's limits are lower. */
 const maxWaitingFactor = 32;
-/** Shares of `inTimeMs`: a request may always wait for the first, and is late after the second. */
-const minWaitShare = 1 / 5;
+/** A request is late after this share of `inTimeMs`. It may always wait that long. */
 const lateShare = 1 / 2;
 /**
  * Acceptable average duration of the work, as shares of `inTimeMs`. While the CPU has room, slow work probably waits for
  * another service, and fewer requests in flight would not make it faster.
  */
-const targetShare = { busy: 2 / 3, withRoom: 3 / 2 };
+const targetShare = { busy: 5 / 6, withRoom: 3 / 2 };
+/** A queue that stands for a shorter time is a burst (CoDel's interval). */
+const standingMs = 150;
 /** Weight of each request in the usual duration. */
 const smoothing = 1 / 32;
 
@@ -52,11 +53,11 @@ const smoothing = 1 / 32;
  */
 export class RequestQueue {
   inFlight = 0;
-  /** The last time at which a request that left the queue was late. */
+  /** The last time at which requests waited or took too long. */
   lateAtMs = Number.NEGATIVE_INFINITY;
-  /** Since when requests have been waiting without a break. */
-  standsSinceMs: number | undefined;
   readonly limit: AdaptiveLimit;
+  /** Since when requests have been waiting without a break. */
+  private standsSinceMs: number | undefined;
   private readonly tickets: Ticket[] = [];
   private usualMs = 0;
 
@@ -93,7 +94,7 @@ export class RequestQueue {
    */
   advance(nowMs: number, maxStarts: number, isPaced = false): number {
     const { inTimeMs, sheds } = this.options;
-    const maxWaitMs = sheds() ? Math.max(inTimeMs * minWaitShare, inTimeMs - this.usualMs) : Infinity;
+    const maxWaitMs = sheds() ? Math.max(inTimeMs * lateShare, inTimeMs - this.usualMs) : Infinity;
     const allowsStale = isPaced || this.isFull;
     let started = 0;
     for (let ticket = this.tickets[0]; ticket !== undefined; ticket = this.tickets[0]) {
@@ -114,11 +115,16 @@ export class RequestQueue {
     return started;
   }
 
+  noteIfStanding(nowMs: number): void {
+    if (nowMs - (this.standsSinceMs ?? nowMs) >= standingMs) this.lateAtMs = nowMs;
+  }
+
   /** Call this once for each holder of the ticket. A request that still waits will not start. */
   release(ticket: Ticket, nowMs: number): void {
     ticket.holders -= 1;
     if (ticket.holders > 0 || ticket.startedAtMs === undefined || ticket.lateness === 'overdue') return;
     this.usualMs += (nowMs - ticket.startedAtMs - this.usualMs) * smoothing;
+    if (this.usualMs > this.options.inTimeMs * lateShare) this.lateAtMs = nowMs;
     this.limit.recordWork(ticket.startedAtMs, nowMs, this.inFlight);
     this.inFlight -= 1;
   }

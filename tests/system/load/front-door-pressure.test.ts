@@ -6,7 +6,7 @@ jest.setTimeout(60_000);
 let door: FrontDoorForTest;
 
 beforeAll(async () => {
-  // 24 reads for both instances together, and a quarter of them during an overload.
+  // 12 reads for both instances together, and a sixth of them during an overload.
   door = await FrontDoorForTest.start(2, { enabled: true, ordersInFlight: 6, readsInFlight: 1 });
 });
 afterAll(() => door.close());
@@ -26,23 +26,23 @@ async function refusedOf(count: number): Promise<number> {
   return refused;
 }
 
-it('nginx forwards a quarter of the limit to an overloaded service, without a restart of its workers', async () => {
+it('nginx forwards a sixth of the limit to an overloaded service, without a restart of its workers', async () => {
   const workers = door.workers();
   expect(workers).toHaveLength(1);
-  expect(await refusedOf(8)).toBe(0);
+  expect(await refusedOf(4)).toBe(0);
   door.press(['order']);
-  expect(await refusedOf(8)).toBe(0);
+  expect(await refusedOf(4)).toBe(0);
   door.press(['inventory']);
-  expect(await refusedOf(8)).toBe(2);
+  expect(await refusedOf(4)).toBe(2);
   door.press([]);
-  expect(await refusedOf(8)).toBe(0);
+  expect(await refusedOf(4)).toBe(0);
   expect(door.workers()).toEqual(workers);
 });
 
 it('requests in flight before the overload count towards the limit', async () => {
   const askedBefore = door.asked;
   const release = door.hold();
-  const before = Array.from({ length: 7 }, () => door.ask());
+  const before = [door.ask(), door.ask(), door.ask()];
   await door.until(() => door.asked - askedBefore === before.length);
   door.press(['inventory']);
   expect(await door.ask()).toBe('503');

@@ -1,5 +1,5 @@
 /** These commands have no `--state`, or start shops of their own without it. */
-const statelessCommands = /^(run|evolution|stages|secrets|forward|store run)\b/;
+const statelessCommands = /^(run|evolution|stages|secrets|forward|move-to-volumes|store run)\b/;
 
 /** A suggested command ends with its line or its quotation, or at a punctuation mark. */
 const suggestion = /(?<=npx |`)tristate ([a-z][^`\n;)，。）]*?)(?=$|[`\n;)，。）]| &&| {2}|, |\.(?:\s|$))/g;

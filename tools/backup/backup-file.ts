@@ -3,7 +3,9 @@
  * manifest's length and checksum. The manifest has the checksum of each archive, so a change of any byte is found.
  */
 import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
+import * as consumers from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { z } from 'zod';
@@ -90,8 +92,7 @@ async function readAt(file: FileHandle, position: number, length: number): Promi
 
 /** Tells by its first bytes which program has written a file. */
 export async function kindOfFile(path: string): Promise<'backup' | 'gzip' | 'empty' | 'other'> {
-  const file = await open(path);
-  const start = await readAt(file, 0, signature.length).finally(() => file.close());
+  const start = await consumers.buffer(createReadStream(path, { end: signature.length - 1 }));
   if (start.length === 0) return 'empty';
   if (start.toString() === signature) return 'backup';
   return start.toString('hex', 0, 2) === '1f8b' ? 'gzip' : 'other';

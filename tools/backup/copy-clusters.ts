@@ -127,7 +127,8 @@ async function cutTogether(copies: readonly ClusterCopy[]): Promise<void> {
   if (copies.length === 1) return copies[0]?.cut();
   for (let attempt = 0; attempt < maxLockAttempts; attempt++) {
     await askAll('BEGIN');
-    const errors = (await askAll(lockTables)).flatMap((one) => (one.status === 'rejected' ? one.reason : []));
+    const results = await askAll(lockTables);
+    const errors = results.flatMap((one) => (one.status === 'rejected' ? [one.reason as Error] : []));
     if (errors.length === 0) await Promise.all(copies.map((copy) => copy.cut()));
     await askAll('ROLLBACK');
     if (errors.length === 0) return;

@@ -31,6 +31,9 @@ describe('command line', () => {
       'lab',
       'run',
       'evolution',
+      'backup',
+      'restore',
+      'move-to-volumes',
       'doctor',
       'secrets',
     ]);

@@ -55,7 +55,7 @@ import {
   withUpWords,
 } from './up-words.js';
 
-const cli = [process.execPath, join(repositoryRoot, 'bootstrap/cli.mjs')];
+const cli = [process.execPath, join(repositoryRoot, 'bootstrap/cli.mjs')] as const;
 
 export async function restoreOnMachine(
   backup: Backup,
@@ -200,7 +200,7 @@ function readPresentEpoch(state: StateFolder, cluster: string): number {
 
 /** The output of `up` goes to stderr, like all progress. */
 async function startShop(state: StateFolder, words: Words, aside: string | undefined): Promise<void> {
-  const [program = '', ...args] = [...cli, 'up', ...words, '--detach', '--state', state.path];
+  const [program, ...args] = [...cli, 'up', ...words, '--detach', '--state', state.path];
   const [exitCode] = (await once(spawn(program, args, { stdio: ['ignore', 2, 2] }), 'exit')) as [
     number | null,
   ];

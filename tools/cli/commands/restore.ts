@@ -51,7 +51,7 @@ export function addMoveToVolumes(program: Command): void {
     .option(
       '--set <key=value>',
       'value of the volumes, such as persistence.storageClass=fast or persistence.size=5Gi; repeatable',
-      (text: string, earlier: string[] = []) => [...earlier, text],
+      (text: string, earlier: string[] | undefined) => [...(earlier ?? []), text],
     )
     .addOption(new Option(kubeOption).hideHelp())
     .addOption(jsonOption())
@@ -152,7 +152,8 @@ async function endWithVerify(
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       [reason = ''] = error.message.split('\n');
-      return void report(reason);
+      report(reason);
+      return undefined;
     }
   };
   const verification = await progress.step(

@@ -84,7 +84,10 @@ function setAside(state: StateFolder, name: string): string | undefined {
   replaceFiles(state.path, folder, isRecord);
   updateIdentity(folder, { id: randomUUID() });
   moveData(dataFolder, join(folder, 'data'));
-  if (list(join(folder, 'data'), isServerFolder).length === 0) return void removeFolder(folder);
+  if (list(join(folder, 'data'), isServerFolder).length === 0) {
+    removeFolder(folder);
+    return undefined;
+  }
   execFileSync('sync', ['-f', folder]);
   renameSync(folder, join(dataFolder, name));
   return join(dataFolder, name);

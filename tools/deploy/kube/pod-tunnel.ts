@@ -36,7 +36,7 @@ const podSide = `
 const http2 = require('node:http2');
 const { connect, createServer } = require('node:net');
 const { pipeline } = require('node:stream');
-${relay.toString()}
+const relay = ${relay.toString()};
 const server = http2.createServer({ maxSessionMemory: ${maxSessionMegabytes} });
 server.on('stream', (stream) => {
   stream.respond();

@@ -25,7 +25,7 @@ export function checkDeployStages(target: Target): Promise<string> {
 
     await deployed.deploy('--delete-data --stage 1');
     const customer = await openCustomer(await findUrl(shop));
-    figures.push(await carry(deployed, customer, 1, 9), await carry(deployed, customer, 9, 10));
+    figures.push(await carry(deployed, customer, 1, 8), await carry(deployed, customer, 8, 10));
     await requireRefusal(deployed, 7, /data cannot move back from stage 10 to stage 7/);
     return figures.join('; ');
   });

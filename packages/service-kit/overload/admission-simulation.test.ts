@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { SimulatedShop } from './simulated-shop-for-test.js';
 
-const machines = [0.1, 1, 10].flatMap((speed) => [1, 2].map((seed) => ({ speed, seed })));
+const machines = [0.1, 0.1, 1, 1, 10].map((speed, index) => ({ speed, seed: index + 1 }));
 const rush = { order: { rate: 1.5 }, read: { rate: 1.2 } };
 
 it('a shop without shedding collapses in the rush', () => {

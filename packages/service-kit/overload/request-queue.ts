@@ -34,7 +34,8 @@ interface RequestQueueOptions {
 
 /** Bounds the memory, as a multiple of `maxInFlight`. The front door's limits are lower. */
 const maxWaitingFactor = 32;
-/** A request is late after this share of `inTimeMs`. It may always wait that long. */
+/** Shares of `inTimeMs`: a request may always wait for the first, and is late after the second. */
+const minWaitShare = 1 / 3;
 const lateShare = 1 / 2;
 /**
  * Acceptable average duration of the work, as shares of `inTimeMs`. While the CPU has room, slow work probably waits for
@@ -94,7 +95,7 @@ export class RequestQueue {
    */
   advance(nowMs: number, maxStarts: number, isPaced = false): number {
     const { inTimeMs, sheds } = this.options;
-    const maxWaitMs = sheds() ? Math.max(inTimeMs * lateShare, inTimeMs - this.usualMs) : Infinity;
+    const maxWaitMs = sheds() ? Math.max(inTimeMs * minWaitShare, inTimeMs - this.usualMs) : Infinity;
     const allowsStale = isPaced || this.isFull;
     let started = 0;
     for (let ticket = this.tickets[0]; ticket !== undefined; ticket = this.tickets[0]) {

@@ -47,8 +47,9 @@ describe.each(machines)('admission on a machine of speed $speed, with seed $seed
 
   it('keeps most orders in a rush, although no front door takes over the rejections', () => {
     const shop = newShop();
-    shop.run(3, rush);
-    expect(shop.run(5, rush).order.goodput).toBeGreaterThan(speed < 1 ? 0.5 : 0.75);
+    // The slow machine must first lower its limit of orders in flight.
+    shop.run(speed < 1 ? 8 : 3, rush);
+    expect(shop.run(5, rush).order.goodput).toBeGreaterThan(speed < 1 ? 0.6 : 0.75);
   });
 
   it('rejects no read while the orders wait for a slow service', () => {

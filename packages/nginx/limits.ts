@@ -129,8 +129,9 @@ function connectionLimits(
   const copies = copiesOf(door, upstream);
   return [
     // Otherwise nginx would replace the connection of each client that gives up, and new connections would pile up in
-    // front of a busy instance, where no limit counts them. Account must notice such a client, to skip its password hash.
-    ...(service === 'account' ? [] : ['proxy_ignore_client_abort on;']),
+    // front of a busy instance, where no limit counts them. But account must notice such a client to skip its password
+    // hash, and the earlier stages must notice it so that `evolve` counts it.
+    ...(looksForPressure(door) && service !== 'account' ? ['proxy_ignore_client_abort on;'] : []),
     `limit_conn ${readZone(service)} ${Math.max(minInstancesForReads, copies) * factors.reads * limits.readsInFlight};`,
     ...(service === 'order' ? [`limit_conn orders ${copies * factors.orders * limits.ordersInFlight};`] : []),
   ];

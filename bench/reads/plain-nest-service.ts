@@ -29,7 +29,7 @@ class ProductsController {
     const key = `plain-nest:${sku}`;
     const cached = await redis.get(key);
     if (cached !== null) return JSON.parse(cached);
-    const [product] = (await database.query({ ...bySku, values: [sku] })).rows;
+    const [product] = (await database.query<object>({ ...bySku, values: [sku] })).rows;
     if (product === undefined) throw new NotFoundException();
     await redis.set(key, JSON.stringify(product), 'EX', ttlSeconds);
     return product;

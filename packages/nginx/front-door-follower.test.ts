@@ -157,7 +157,7 @@ describe('FrontDoorFollower', () => {
     const limits = { enabled: true, ordersInFlight: 2, readsInFlight: 3 };
     follower = newFollower({ ...planned, limits });
     follower.followView(view(1, [order(1, { overloaded: true }), order(2, { overloaded: true }), order(3)]));
-    expect(pressed).toEqual(['order']);
+    expect(pressed).toEqual(['account', 'inventory', 'order', 'search']);
     follower.followView(view(2, all));
     expect(pressed).toEqual([]);
     await settle();

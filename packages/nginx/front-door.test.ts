@@ -115,9 +115,9 @@ describe('the front door', () => {
     };
     expect(limitsOf('~ "^/api/orders(/|$)"')).toEqual([
       'limit_conn order_reads 1536;',
-      'limit_conn orders 384;',
+      'limit_conn orders 256;',
     ]);
-    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 256;', 'limit_conn orders 384;']);
+    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 128;', 'limit_conn orders 256;']);
     expect(/location ~ "\^\/control[^}]+limit_conn/.test(renderFrontDoor(services))).toBe(false);
   });
 
@@ -135,22 +135,22 @@ describe('the front door', () => {
       ]),
     });
     expect(servicesUnderPressure(withOrders(false, false))).toEqual([]);
-    expect(servicesUnderPressure(withOrders(false, true))).toEqual(['order']);
+    expect(servicesUnderPressure(withOrders(false, true))).toEqual([
+      'account',
+      'inventory',
+      'order',
+      'search',
+    ]);
     expect(servicesUnderPressure(withOrders(false, false, true))).toEqual([]);
     expect(renderFrontDoor(withOrders(true, true))).toBe(renderFrontDoor(services));
     const limits = { enabled: false, ordersInFlight: 64, readsInFlight: 128 };
     expect(servicesUnderPressure({ ...withOrders(true, true), limits })).toEqual([]);
   });
 
-  test('lowers the limit of late reads only while the orders are overloaded too', () => {
-    const pressedWith = (...names: string[]): string[] => {
-      const late = names.map(
-        (name) => [name, copies(20005).map((copy) => ({ ...copy, overloaded: true }))] as const,
-      );
-      return servicesUnderPressure({ ...services, upstreams: new Map([...services.upstreams, ...late]) });
-    };
-    expect(pressedWith('inventory')).toEqual([]);
-    expect(pressedWith('inventory', 'order')).toEqual(['inventory', 'order']);
+  test('keeps the limit of a service whose reads alone are late', () => {
+    const late = copies(20005).map((copy) => ({ ...copy, overloaded: true }));
+    const upstreams = new Map([...services.upstreams, ['inventory', late]]);
+    expect(servicesUnderPressure({ ...services, upstreams })).toEqual([]);
   });
 
   test('has fixed lower limits if there is no control plane', () => {

@@ -28,33 +28,19 @@ const maxOpenReadsOfAddedService = 1_000;
  * which decide by the waiting time. So these limits only bound the memory, and make the rejection of a flood cheap.
  */
 const passedOn = {
-  usual: { orders: 3, reads: 6 },
-  underPressure: { orders: 3, reads: 1 },
+  usual: { orders: 2, reads: 6 },
+  underPressure: { orders: 2, reads: 0.5 },
   withoutReports: { orders: 1, reads: 3 },
 };
-
-/** Under pressure, the next read of a connection waits. Otherwise a rejected client would return at once, and keep nginx busy. */
-const maxReadsPerConnection = '10r/s';
 
 /** A single instance, such as that of search, must be able to hold as many clients as the usual pair. */
 const minInstancesForReads = 2;
 
-/** The services whose reads are late while the orders are overloaded. Even their rejection would take CPU time from the orders. */
+/** While the orders are overloaded, even the waiting and the rejection of reads in the instances would take their CPU time. */
 export function servicesUnderPressure({ limits, services, upstreams }: Limited): string[] {
-  const isOverloaded = (service: string): boolean => isServiceOverloaded(usable(upstreams.get(service)));
-  return limits?.enabled === true && isOverloaded('order')
-    ? limitedServices(services).filter(isOverloaded)
-    : [];
+  const isPressed = limits?.enabled === true && isServiceOverloaded(usable(upstreams.get('order')));
+  return isPressed ? limitedServices(services) : [];
 }
-
-const connectionRateLines = [
-  'map $counted_read $reading_connection {',
-  '  read $connection;',
-  '  default "";',
-  '}',
-  `limit_req_zone $reading_connection zone=reading_connections:1m rate=${maxReadsPerConnection};`,
-  'limit_req_log_level info;',
-];
 
 /** Defines the keys of the limits. nginx does not count requests with an empty key. */
 export function limitZoneLines(door: Limited): string[] {
@@ -74,7 +60,6 @@ export function limitZoneLines(door: Limited): string[] {
     ...(services.includes('order') ? [zoneLine('orders', '$counted_order')] : []),
     'limit_conn_status 503;',
     'limit_conn_log_level info;',
-    ...(looksForPressure(door) ? connectionRateLines : []),
     '',
   ];
 }
@@ -106,10 +91,7 @@ export function limitLines(door: Limited, service: string, upstream: string): st
 
 /** For the location that replaces it while the service is overloaded. */
 export function limitLinesUnderPressure(door: Limited, service: string, upstream: string): string[] {
-  return [
-    'limit_req zone=reading_connections burst=10;',
-    ...connectionLimits(door, service, upstream, passedOn.underPressure),
-  ];
+  return connectionLimits(door, service, upstream, passedOn.underPressure);
 }
 
 /** Whether the configuration has locations and files for overloaded services. */
@@ -132,7 +114,7 @@ function connectionLimits(
     // front of a busy instance, where no limit counts them. But account must notice such a client to skip its password
     // hash, and the earlier stages must notice it so that `evolve` counts it.
     ...(looksForPressure(door) && service !== 'account' ? ['proxy_ignore_client_abort on;'] : []),
-    `limit_conn ${readZone(service)} ${Math.max(minInstancesForReads, copies) * factors.reads * limits.readsInFlight};`,
+    `limit_conn ${readZone(service)} ${Math.ceil(Math.max(minInstancesForReads, copies) * factors.reads * limits.readsInFlight)};`,
     ...(service === 'order' ? [`limit_conn orders ${copies * factors.orders * limits.ordersInFlight};`] : []),
   ];
 }

@@ -54,10 +54,13 @@ describe('the queues', () => {
     expect(turn()).toEqual(times(8, 'read'));
   });
 
-  it('keep a turn short after a new connection', () => {
+  it('start nothing while connections are being accepted, but not for long', () => {
     enter('read', 10);
     admission.noteConnection();
-    expect([turn().length, turn().length]).toEqual([2, 8]);
+    expect([turn().length, turn().length]).toEqual([0, 10]);
+    enter('read', 10);
+    admission.noteConnection();
+    expect(tickAfter(50)).toHaveLength(10);
   });
 
   it('let a request above the limit wait for a place, and skip a request whose caller has left', () => {

@@ -29,8 +29,11 @@ export const calmMs = 500;
  * its code is in the processor's caches. Larger batches gain little, and orders would wait behind them.
  */
 const maxReadsPerTurn = 32;
-/** Node accepts one connection in each turn. So turns must be short while further connections may be waiting. */
-const maxReadsAfterConnection = 2;
+/**
+ * Node accepts only one connection in each turn, and a request on a connection that waits to be accepted is in no queue.
+ * So no request starts in a turn with a new connection, for at most this time.
+ */
+const maxAcceptingMs = 50;
 
 /** Factors by which the reads of a tick change, and the reads that always remain. */
 const pace = { decrease: 0.8, increase: 1.1, increaseWithRoom: 1.5, min: 2 };
@@ -62,6 +65,7 @@ export class Admission {
   private readsInThisTick = 0;
   private isTurnPlanned = false;
   private hasNewConnection = false;
+  private advancedAtMs = 0;
   private maxDelayMs = 0;
 
   constructor(private readonly parts: AdmissionParts) {
@@ -138,8 +142,7 @@ export class Admission {
       requestsLimit.set({ kind }, limit.limit);
       requestsInFlight.set({ kind }, inFlight);
     }
-    // A standing queue of reads is normal with many clients, unless the reads stand because they give way.
-    if (this.readsInThisTick >= this.readsPerTick) this.reads.noteIfStanding(nowMs);
+    // A standing queue of reads is normal with many clients, so only their lateness counts.
     this.orders.noteIfStanding(nowMs);
     this.readsPerTick = this.nextReadsPerTick();
     this.readsInThisTick = 0;
@@ -200,14 +203,17 @@ export class Admission {
 
   private turn(): void {
     const nowMs = this.machine.nowMs();
-    const perTurn = this.hasNewConnection ? maxReadsAfterConnection : maxReadsPerTurn;
-    const leftInTick = this.readsPerTick - this.readsInThisTick;
-    const maxReads = this.parts.settings.sheds ? Math.min(perTurn, leftInTick) : Infinity;
+    const isAccepting = this.hasNewConnection && nowMs - this.advancedAtMs < maxAcceptingMs;
     this.isTurnPlanned = this.hasNewConnection = false;
+    const { sheds } = this.parts.settings;
+    if (isAccepting && sheds) return this.planTurn();
+    const leftInTick = this.readsPerTick - this.readsInThisTick;
+    const maxReads = sheds ? Math.min(maxReadsPerTurn, leftInTick) : Infinity;
     this.orders.advance(nowMs, Infinity);
-    const started = this.reads.advance(nowMs, maxReads, leftInTick <= perTurn);
+    const started = this.reads.advance(nowMs, maxReads, leftInTick <= maxReadsPerTurn);
     this.readsInThisTick += started;
-    if (started === perTurn && this.reads.waiting > 0) this.planTurn();
+    this.advancedAtMs = nowMs;
+    if (started === maxReadsPerTurn && this.reads.waiting > 0) this.planTurn();
   }
 
   private queueOf(kind: RequestKind): RequestQueue {

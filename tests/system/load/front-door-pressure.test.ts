@@ -6,8 +6,8 @@ jest.setTimeout(60_000);
 let door: FrontDoorForTest;
 
 beforeAll(async () => {
-  // 12 reads for both instances together, and a sixth of them during an overload.
-  door = await FrontDoorForTest.start(2, { enabled: true, ordersInFlight: 6, readsInFlight: 1 });
+  // 24 reads for both instances together, and a twelfth of them during an overload.
+  door = await FrontDoorForTest.start(2, { enabled: true, ordersInFlight: 6, readsInFlight: 2 });
 });
 afterAll(() => door.close());
 
@@ -26,7 +26,7 @@ async function refusedOf(count: number): Promise<number> {
   return refused;
 }
 
-it('nginx forwards a sixth of the limit to an overloaded service, without a restart of its workers', async () => {
+it('nginx forwards a twelfth of the limit to an overloaded service, without a restart of its workers', async () => {
   const workers = door.workers();
   expect(workers).toHaveLength(1);
   expect(await refusedOf(4)).toBe(0);

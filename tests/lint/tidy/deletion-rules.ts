@@ -26,7 +26,7 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
       // These files remove only logs, secrets, settings and labs' scratch folders, never a PostgreSQL data folder.
       'tools/console/runs/experiment-files.ts',
       'tools/console/runs/run-folder.ts',
-      'tools/shop-access/balancing/temporary-nginx.ts',
+      'tools/compare/nginx/temporary-nginx.ts',
       'tools/labs/shared/group/member-processes.ts',
       'tools/launcher/faults/clocks/shifted-clocks.ts',
       'tools/launcher/state/state-folder.ts',

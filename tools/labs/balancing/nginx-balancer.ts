@@ -3,7 +3,7 @@ import { renderFrontDoor } from '#nginx/front-door.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
 import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import { Failure } from '#client/failure.js';
-import { TemporaryNginx } from '#shop-access/balancing/temporary-nginx.js';
+import { TemporaryNginx } from '#compare/nginx/temporary-nginx.js';
 import { findFreePorts } from '#launcher/system/ports.js';
 import type { Balancer } from './balancer.js';
 

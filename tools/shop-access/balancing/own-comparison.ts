@@ -19,7 +19,7 @@ import {
 } from './measure-alone.js';
 import { judgeComparison, type Measurements, type OwnResult } from './own-verdict.js';
 import { ServerTally, type Tally } from './server-tally.js';
-import { TemporaryNginx } from './temporary-nginx.js';
+import { TemporaryNginx } from '#compare/nginx/temporary-nginx.js';
 import {
   ownStrategies,
   renderNginx,

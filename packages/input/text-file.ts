@@ -11,6 +11,8 @@ const causes: Readonly<Record<string, string>> = {
   ENOTDIR: 'there is no such file',
   EISDIR: 'it is a folder',
   EACCES: 'permission denied',
+  Z_BUF_ERROR: 'its gzip data is cut off',
+  Z_DATA_ERROR: 'its gzip data is damaged',
   ERR_ENCODING_INVALID_ENCODED_DATA: 'it is not text in UTF-8 or UTF-16. Save it as UTF-8',
 };
 
@@ -26,9 +28,13 @@ export function readTextFile(file: string, maxBytes = defaultMaxBytes): string {
     if (text.includes('\0')) throw new Error('it contains zero bytes. Save it as UTF-8');
     return text.replace(/\r\n?/g, '\n');
   } catch (cause) {
-    const { code = '', message } = cause as NodeJS.ErrnoException;
-    throw new UnreadableFile(`Cannot read ${file}: ${causes[code] ?? message}.`, { cause });
+    throw unreadableFile(file, cause);
   }
+}
+
+export function unreadableFile(file: string, cause: unknown): UnreadableFile {
+  const { code = '', message } = cause as NodeJS.ErrnoException;
+  return new UnreadableFile(`Cannot read ${file}: ${causes[code] ?? message}.`, { cause });
 }
 
 function readAtMost(file: string, maxBytes: number): Buffer {
@@ -52,7 +58,7 @@ function readAtMost(file: string, maxBytes: number): Buffer {
 }
 
 /** Returns the encoding that the byte order mark names. `TextDecoder` removes the mark. */
-function encodingOf([first, second]: Buffer): string {
+export function encodingOf([first, second]: Buffer): string {
   if (first === 0xfe && second === 0xff) return 'utf-16be';
   return first === 0xff && second === 0xfe ? 'utf-16le' : 'utf-8';
 }

@@ -3,9 +3,11 @@ import { availableParallelism } from 'node:os';
 import { Failure } from '#client/failure.js';
 import { maxRate, type LoadParams } from '#shop-access/load/load-params.js';
 import { askIfTrustedProxy, hasClientAddresses } from '#load/client-addresses.js';
-import type { Arrivals, LoadPlan, RequestKind } from '#load/load-plan.js';
+import { successfulStatuses, type Arrivals, type LoadPlan, type RequestKind } from '#load/load-plan.js';
 import { reachTarget, requireTarget, toRequestTarget } from '#load/load-target.js';
 import { parseHeaders, toHeaderLines } from '#load/request-headers.js';
+import { readRequests } from '#load/requests/read-requests.js';
+import { toKinds } from '#load/requests/request-kinds.js';
 import { defaultRetry, findHedgeProblem, type RetryKey, type RetryPolicy } from '#load/retry-policy.js';
 import { toMix } from '#load/scenarios.js';
 import { maxRateOf, type RateShape } from '#load/schedule/rate-shape.js';
@@ -18,6 +20,9 @@ export interface LoadOptions extends ShopOptions, LoadParams {
   readonly iOwnThisTarget?: true;
   readonly closed?: true;
   readonly get?: readonly string[];
+  readonly requests?: string;
+  readonly allowWrites?: true;
+  readonly insecure?: true;
   readonly protocol?: string;
   readonly consistency?: string;
   readonly header?: readonly string[];
@@ -40,24 +45,35 @@ export interface LoadOptions extends ShopOptions, LoadParams {
   readonly hedge?: number;
 }
 
+export const requestsHelp =
+  'requests to send: an nginx access log (also gzipped), a list of paths, or JSON lines';
+export const allowWritesHelp = 'also send the requests of --requests that may write, such as POST and DELETE';
+
 const defaultConnections = { open: 1_024, closed: 64 };
 const defaultClients = 16;
 /** Requests per second that one process sends on schedule, with a reserve. */
 const rateOfOneWorker = 25_000;
 const maxLogged = 5_000_000;
-/** All of 2xx, and 304 Not Modified. Redirects are not followed, so they count as errors. */
-const successfulStatuses = [...Array.from({ length: 100 }, (_, index) => 200 + index), 304];
 
 /** Also opens the accounts of the customers. */
 export async function planLoad(shop: FoundShop, options: LoadOptions): Promise<LoadPlan> {
   const { url, frontDoor } = shop;
   // The shop has accepted the admin token, which proves the permission.
   const isOwned = options.iOwnThisTarget === true || options.adminTokenFile !== undefined;
-  const target = await reachTarget(requireTarget(url, isOwned));
+  const target = await reachTarget(requireTarget(url, isOwned), { isInsecure: options.insecure === true });
   const clients = requireClients(options);
   const addresses = options.inCluster ? {} : await findAddresses(shop, options, target.host, clients);
   const plan = { ...target, ...planFrom(options, clients), ...addresses };
   const { get, scenario, protocol, consistency, accounts = clients } = options;
+  if (options.requests !== undefined) {
+    const { requests, counts } = await readRequests(options.requests, {
+      allowWrites: options.allowWrites === true,
+      seed: options.seed,
+    });
+    const lines = toHeaderLines(parseHeaders(options.header ?? [], 'all'), consistency, 'all');
+    return { ...plan, kinds: toKinds(requests, lines), requestCounts: counts };
+  }
+  if (options.allowWrites) throw new Failure('--allow-writes needs --requests.');
   const allowed = get === undefined ? [] : (['authorization'] as const);
   const headers = parseHeaders(options.header ?? [], allowed);
   if (protocol !== undefined && (get !== undefined || scenario.order === undefined))
@@ -93,7 +109,8 @@ async function findAddresses(
   if (clients === 1) return {};
   // Any other server gets only the requests that the user has named.
   const isShop =
-    options.get === undefined || (launched ?? options.release ?? options.adminTokenFile) !== undefined;
+    (options.get ?? options.requests) === undefined ||
+    (launched ?? options.release ?? options.adminTokenFile) !== undefined;
   const isTrustedProxy = isShop ? await askIfTrustedProxy(frontDoor) : undefined;
   // A tunnel or the published port of a container hides the addresses of this machine.
   const isHidden = launched === undefined && isTrustedProxy === false;
@@ -176,7 +193,7 @@ function shapeFrom({ shape: kind, rate, duration, steps, period, ...options }: L
   return { kind, rate, peak };
 }
 
-export function readPaths(paths: readonly string[]): RequestKind {
+function readPaths(paths: readonly string[]): RequestKind {
   return {
     name: 'get',
     weight: 1,

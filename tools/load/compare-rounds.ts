@@ -42,14 +42,3 @@ export function findWinners<Contestant extends RoundRange>(
 
 /** One round has no spread, so any difference could be chance. */
 export const minRounds = 2;
-
-/** Yields each contestant once in each round. Each round begins with another contestant, so that a drift favours none. */
-export function* alternate<Name>(
-  names: readonly Name[],
-  rounds: number,
-): Generator<[name: Name, round: number]> {
-  for (let round = 1; round <= rounds; round++) {
-    const first = (round - 1) % names.length;
-    for (const name of [...names.slice(first), ...names.slice(0, first)]) yield [name, round];
-  }
-}

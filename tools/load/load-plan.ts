@@ -5,7 +5,7 @@ import type { RateShape } from './schedule/rate-shape.js';
 export interface RequestKind {
   readonly name: string;
   readonly weight: number;
-  readonly method: 'GET' | 'POST';
+  readonly method: string;
   /** One path is chosen for each request. */
   readonly paths: readonly string[];
   /**
@@ -19,6 +19,38 @@ export interface RequestKind {
   readonly headers?: readonly string[];
   /** Expected statuses, including rejections. Any other status counts as an error. */
   readonly expected: readonly number[];
+  /** A user's requests, which replace `paths` and `bodies`. One is chosen at random for each request. */
+  readonly recorded?: readonly RecordedRequest[];
+}
+
+export interface RecordedRequest {
+  readonly path: string;
+  readonly headers?: readonly string[];
+  readonly body?: string;
+  /** Further expected statuses: those that the user's log has for this request. */
+  readonly statuses?: readonly number[];
+}
+
+/** What has become of the lines of a user's file. It contains no text of the file. */
+export interface RequestCounts {
+  readonly usable: number;
+  readonly sampled: number;
+  readonly leftOut: { readonly writes: number; readonly otherPaths: number; readonly unreadable: number };
+  /** Such as `line 7: it has no "path"`. */
+  readonly firstProblem?: string | undefined;
+}
+
+/** All of 2xx, and 304 Not Modified. Redirects are not followed, so they count as errors. */
+export const successfulStatuses = [...Array.from({ length: 100 }, (_, index) => 200 + index), 304];
+
+/** True if a request with this method changes nothing (RFC 9110, section 9.2.1). */
+export function isSafeMethod(method: string | undefined): boolean {
+  return method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
+}
+
+/** @param choice a random number from 0 to below 1 */
+export function chosen<T>(all: readonly T[], choice: number): T | undefined {
+  return all[Math.floor(choice * all.length)];
 }
 
 /** `random`: a Poisson process, as of visitors who do not know of each other. */
@@ -52,9 +84,13 @@ export interface LoadPlan {
   /** The name in the URL, for the Host header, if `host` is its address. */
   readonly hostName?: string;
   readonly port: number;
+  /** Present for HTTPS. */
+  readonly tls?: { readonly verifies: boolean } | undefined;
   /** Ports of further instances, if clients choose one. Each client always uses the same one. */
   readonly otherPorts?: readonly number[];
   readonly kinds: readonly RequestKind[];
+  /** Present if the kinds come from a user's file. */
+  readonly requestCounts?: RequestCounts;
   readonly loop: OpenLoop | ClosedLoop;
   readonly durationMs: number;
   /** Duration of the warm-up, at the initial rate. It is not measured. */
@@ -126,7 +162,8 @@ export function authorityOf({
   host,
   hostName = host,
   port,
-}: Pick<LoadPlan, 'host' | 'hostName' | 'port'>): string {
+  tls,
+}: Pick<LoadPlan, 'host' | 'hostName' | 'port' | 'tls'>): string {
   const name = hostName.includes(':') ? `[${hostName}]` : hostName;
-  return port === 80 ? name : `${name}:${port}`;
+  return port === (tls === undefined ? 80 : 443) ? name : `${name}:${port}`;
 }

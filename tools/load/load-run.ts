@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { classify, isWorthRetrying, type Ending } from '#contract/errors/outcome.js';
-import type { WorkerPlan } from './load-plan.js';
+import { isSafeMethod, type WorkerPlan } from './load-plan.js';
+import { tlsOptionsOf } from './load-target.js';
 import { ClosedLoopRun } from './loop/closed-loop.js';
 import { Hedges } from './loop/hedges.js';
 import { OpenLoopRun } from './loop/open-loop.js';
@@ -51,6 +52,9 @@ export class LoadRun {
         limits: connectionLimits(plan),
         timeoutMs,
         sharesAddress,
+        tls: tlsOptionsOf(plan),
+        mayResend: ({ kind }) =>
+          plan.kinds[kind]?.recorded === undefined || isSafeMethod(plan.kinds[kind].method),
         newReader: () => new ResponseReader(readsDetails, plan.groupHeader),
       },
       (request) => writer.render(request),

@@ -7,6 +7,8 @@ test.each([
   'http://localhost:8080/',
   'http://[::1]:8080',
   'http://127.9.9.9:1',
+  'https://localhost',
+  'http://0.0.0.0:8080',
 ])('load on %s needs no confirmation', (url) => {
   expect(requireTarget(url, false).isLoopback).toBe(true);
 });
@@ -22,7 +24,7 @@ test.each([
   expect(requireTarget(url, true).isLoopback).toBe(false);
 });
 
-test.each(['https://localhost', 'ftp://localhost', 'two words', ''])('"%s" is not a valid target', (url) => {
+test.each(['ftp://localhost', 'two words', ''])('"%s" is not a valid target', (url) => {
   expect(() => requireTarget(url, true)).toThrow(/is not an http:/);
 });
 

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, isIP } from 'node:net';
+import { connect as connectTls, createSecureContext, type ConnectionOptions } from 'node:tls';
 import { Failure } from '#client/failure.js';
 import { describeError } from '#client/front-door-client.js';
 import { parseHttpUrl } from '#input/http-url.js';
@@ -12,7 +13,6 @@ export interface LoadTarget {
   readonly isLoopback: boolean;
 }
 
-const defaultPort = 80;
 const connectTimeoutMs = 10_000;
 
 /**
@@ -20,10 +20,10 @@ const connectTimeoutMs = 10_000;
  */
 export function requireTarget(text: string, ownsIt: boolean): LoadTarget {
   const url = parseHttpUrl(text);
-  if (url?.protocol !== 'http:')
-    throw new Failure(`${text} is not an http:// address. The load tester does not speak TLS.`);
+  if (url === undefined) throw new Failure(`${text} is not an http:// or https:// address.`);
   const named = url.hostname.replace(/^\[|\]$/g, '');
-  const host = named === 'localhost' ? '127.0.0.1' : named;
+  // A server prints the address at which it listens, and a connection to that address stays on this machine.
+  const host = ['localhost', '0.0.0.0'].includes(named) ? '127.0.0.1' : named === '::' ? '::1' : named;
   const isLoopback = (isIP(host) === 4 && host.startsWith('127.')) || host === '::1';
   if (!isLoopback && !ownsIt) {
     throw new Failure(
@@ -31,26 +31,39 @@ export function requireTarget(text: string, ownsIt: boolean): LoadTarget {
         'has agreed, add --i-own-this-target.',
     );
   }
-  return { url, host, port: url.port === '' ? defaultPort : Number(url.port), isLoopback };
+  return { url, host, port: Number(url.port || (url.protocol === 'https:' ? 443 : 80)), isLoopback };
 }
 
 /**
  * Checks that the target accepts a connection, and returns its part of a plan. A server at `localhost` may listen on
- * either IPv4 or IPv6.
+ * either IPv4 or IPv6. The certificate of a server on this machine is not verified, because nobody is in between.
  */
 export async function reachTarget(
-  { url, host, port }: LoadTarget,
-  option = '--url',
-): Promise<Pick<LoadPlan, 'host' | 'hostName' | 'port'>> {
+  { url, host, port, isLoopback }: LoadTarget,
+  { option = '--url', isInsecure = false } = {},
+): Promise<Pick<LoadPlan, 'host' | 'hostName' | 'port' | 'tls'>> {
   const isLocalhost = url.hostname === 'localhost';
   let reason: string | undefined;
   for (const address of isLocalhost ? [host, '::1'] : [host]) {
-    const socket = connect({ host: address, port, timeout: connectTimeoutMs });
+    const target = {
+      host: address,
+      port,
+      ...(isLocalhost && { hostName: url.hostname }),
+      ...(url.protocol === 'https:' && { tls: { verifies: !isLoopback && !isInsecure } }),
+    };
+    const [options, tls] = [{ host: address, port, timeout: connectTimeoutMs }, tlsOptionsOf(target)];
+    const socket = tls === undefined ? connect(options) : connectTls({ ...options, ...tls });
     socket.once('timeout', () => socket.destroy(new Error('the connection timed out')));
     try {
-      await once(socket, 'connect');
-      return { host: address, port, ...(isLocalhost && { hostName: url.hostname }) };
+      await once(socket, tls === undefined ? 'connect' : 'secureConnect');
+      return target;
     } catch (error) {
+      const { code = '', reason: tlsReason } = error as { code?: string; reason?: string };
+      if (/CERT|UNABLE_TO_VERIFY/.test(code) && target.tls?.verifies === true)
+        throw new Failure(
+          `The certificate of ${url.origin} is not trusted (${code}). Name its authority's file in NODE_EXTRA_CA_CERTS, or add --insecure.`,
+        );
+      if (code.startsWith('ERR_SSL_')) reason ??= `the TLS handshake failed (${tlsReason ?? code})`;
       reason ??= describeError(error);
     } finally {
       socket.destroy();
@@ -59,6 +72,17 @@ export async function reachTarget(
   throw new Failure(
     `Cannot reach ${url.origin}: ${reason}. Check that the server runs, and the port of ${option}.`,
   );
+}
+
+export function tlsOptionsOf({
+  host,
+  hostName = host,
+  tls,
+}: Pick<LoadPlan, 'host' | 'hostName' | 'tls'>): ConnectionOptions | undefined {
+  if (tls === undefined) return undefined;
+  // One context serves all connections, because a context takes milliseconds to create.
+  const options = { rejectUnauthorized: tls.verifies, secureContext: createSecureContext() };
+  return isIP(hostName) === 0 ? { ...options, servername: hostName } : options;
 }
 
 /**

@@ -7,7 +7,7 @@ import {
 } from '#contract/errors/outcome.js';
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
 import { newTable } from '#input/table.js';
-import type { RequestKind } from './load-plan.js';
+import { chosen, isSafeMethod, type RequestKind } from './load-plan.js';
 import { newOutcomes, type Outcome, type OutcomeCounts } from './request-outcome.js';
 import type { RetryKey } from './retry-policy.js';
 import type { ResponseHead } from './wire/response-reader.js';
@@ -138,13 +138,14 @@ export class Recorder {
     const name = this.nameOf(request);
     const statuses = (second.statuses[name] ??= {});
     statuses[status] = (statuses[status] ?? 0) + 1;
-    const isExpected = this.expected[request.kind]?.has(status) === true;
+    const isExpected = this.isExpected(request, status);
     second.outcomes[this.outcomeOf(request, head)] += 1;
     if (!isExpected) {
       addTo(second.errors, `status ${status}`);
       return;
     }
-    if (isRejection(status)) addTo(second.rejections, code ?? `status ${status}`);
+    if (isRejection(status) && this.kinds[request.kind]?.recorded === undefined)
+      addTo(second.rejections, code ?? `status ${status}`);
     const latencyUs = (doneMs - request.dueMs) * 1000;
     const backEnd = servedBy === '' ? backEndNotTold : servedBy;
     (second.kinds[name] ??= new Histogram()).record(latencyUs);
@@ -169,10 +170,11 @@ export class Recorder {
   }
 
   /** The rule of the contract applies, except that the plan says which statuses are a success. */
-  outcomeOfAttempt({ kind }: TimedRequest, end: Ending): Outcome {
-    const isExpected = end.status !== undefined && this.expected[kind]?.has(end.status) === true;
-    const isRead = this.kinds[kind]?.method === 'GET';
-    if (isRead && isExpected) return 'success';
+  outcomeOfAttempt(request: TimedRequest, end: Ending): Outcome {
+    const kind = this.kinds[request.kind];
+    const isExpected = end.status !== undefined && this.isExpected(request, end.status);
+    const isRead = isSafeMethod(kind?.method);
+    if ((isRead || kind?.recorded !== undefined) && isExpected) return 'success';
     const { outcome } = classify(end);
     if (outcome !== 'success' || isExpected) return reportedAs[outcome];
     // An unexpected status below 400 is no success, but a write may have had its effect.
@@ -188,6 +190,11 @@ export class Recorder {
 
   get clients(): ClientCounts {
     return this.counts;
+  }
+
+  private isExpected({ kind, choice }: TimedRequest, status: number): boolean {
+    if (this.expected[kind]?.has(status) === true) return true;
+    return chosen(this.kinds[kind]?.recorded ?? [], choice)?.statuses?.includes(status) === true;
   }
 
   private nameOf({ kind }: TimedRequest): string {

@@ -4,8 +4,8 @@ import { maskedValue } from '#input/masked-value.js';
 /** Values by the name of their header. */
 export type RequestHeaders = Readonly<Record<string, string>>;
 
-/** The reserved headers that a user may set, because this load has no customers, or passes an nginx of its own. */
-type Allowed = readonly ('authorization' | 'host')[];
+/** The reserved headers that a user may set, because this load has no customers. `all`: except those of the connection. */
+type Allowed = readonly 'authorization'[] | 'all';
 
 export const maxHeaders = 32;
 /** nginx rejects a longer line. */
@@ -32,6 +32,10 @@ const reservedHeaders = new Map([
   ['upgrade', framing],
 ]);
 
+export function isSetByConnection(name: string): boolean {
+  return reservedHeaders.get(name.toLowerCase()) === framing;
+}
+
 /** Quotes a mistyped header up to the end of its first word, because the rest can be a credential. */
 function quoteStart(text: string): string {
   return JSON.stringify(text.replace(/^(\s*[\w-]{0,24})(?:[\s=].*|(?<=[\w-]{24}).+)$/s, '$1…'));
@@ -41,7 +45,8 @@ function quoteStart(text: string): string {
 export function findHeaderProblem(name: string, value: string, allowed: Allowed = []): string | undefined {
   if (!validName.test(name))
     return `${quoteStart(name)} is not the name of a header. Use letters, digits and hyphens.`;
-  const isAllowed = allowed.some((one) => one === name.toLowerCase());
+  const isAllowed =
+    allowed === 'all' ? !isSetByConnection(name) : allowed.some((one) => one === name.toLowerCase());
   const reason = isAllowed ? undefined : reservedHeaders.get(name.toLowerCase());
   if (reason !== undefined) return `The header ${name} cannot be set: ${reason}.`;
   if (value === maskedValue) return `The header ${name} is masked, as in a report. Write its real value.`;

@@ -1,19 +1,28 @@
 import { Option, type Command } from 'commander';
 
 import { Failure } from '#client/failure.js';
-import { compareOwnServers, defaultRounds, roundsMs } from '#shop-access/balancing/own-comparison.js';
+import { ownStrategies } from '#compare/nginx/candidate.js';
+import { OwnComparison } from '#compare/own-comparison.js';
+import { toOwnResult } from '#compare/own-result.js';
+import { describeOwnReport, renderOwnReport } from '#compare/report/own-report.js';
+import { figureNames } from '#compare/rule/figures.js';
+import { defaultBudgetMs } from '#compare/rule/race.js';
 import { withCleanup } from '#shop-access/cleanup.js';
 import { splitList } from '#input/half-width.js';
 import { arrivalKinds } from '#load/load-plan.js';
+import { allowWritesHelp, requestsHelp } from '../load-options.js';
 import { duration, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
-import { defaultTimeoutMs, planOwnServers, type OwnServersOptions } from '../own-servers-options.js';
-import { describeOwnResult, renderOwnHtml } from '../reports/own-servers-report.js';
-import { tellInterrupted } from '../status-line.js';
+import {
+  defaultTimeoutMs,
+  describeCommand,
+  planOwnServers,
+  type OwnServersOptions,
+} from '../own-servers-options.js';
+import { clearStatus, showStatus, tellInterrupted } from '../status-line.js';
 import { addLabAlias } from './lab.js';
 
 interface CompareOptions extends OwnServersOptions {
-  readonly seed: number;
   readonly html?: string;
   readonly json?: true;
 }
@@ -24,42 +33,52 @@ const repeatable = (text: string, earlier: readonly string[] | undefined): strin
 ];
 const readWeights = (text: string): number[] => splitList(text).map((part) => wholeNumber(1, 1_000)(part));
 
-/** The values that replace the lab's defaults with `--backend`, by the name of the option. */
-const ownDefaults: Readonly<Record<string, string>> = {
-  rate: 'measured',
-  rounds: String(defaultRounds),
-  seconds: `so that ${defaultRounds} rounds take ${roundsMs / 1_000} s`,
-};
-
 const help = `
 With --backend, the command puts an nginx before your own servers instead. It measures each server alone, finds a rate, and
-runs nginx's strategies in alternating rounds, in about a minute. --rate, --rounds and --seconds replace its own choices.
-Exit code 2: a server failed or changed, or the load missed its schedule, so the run proves nothing.
+runs the candidates in short blocks of random order, until one is better, they are equal, or the time is up.
+Exit code 2: the outcome is unknown.
 
 Example:
-  npx tristate balance compare --backend http://127.0.0.1:3001 --backend http://127.0.0.1:3002 --get '/search?q=mug'`;
+  npx tristate balance compare --backend http://127.0.0.1:3001 --backend http://127.0.0.1:3002 --requests access.log`;
+
+function newOwnOptions(): Option[] {
+  const option = (flags: string, text: string): Option => new Option(flags, `with --backend: ${text}`);
+  return [
+    option('--get <path...>', 'paths to request (default: /)'),
+    option('--requests <file>', requestsHelp).conflicts('get'),
+    option('--allow-writes', allowWritesHelp),
+    option('--candidate <file>', 'your nginx configuration, as the baseline; can be repeated').argParser(
+      repeatable,
+    ),
+    option(
+      '--by <figure>',
+      'the figure that decides where they disagree (default: errors, then mean)',
+    ).choices(figureNames),
+    option('--duration <seconds>', `time limit (default: ${defaultBudgetMs / 1_000})`)
+      .argParser(duration(10, 86_400, 's'))
+      .conflicts('rounds'),
+    option(
+      '--warm-up <seconds>',
+      'unmeasured time before each block (default: as the servers need)',
+    ).argParser(duration(0, 3_600, 's')),
+    option('--header <line>', "header of every request, as in 'Host: shop.test'; can be repeated").argParser(
+      repeatable,
+    ),
+    option('--weights <list>', 'weights of the servers, as in 3,1 (default: measured)').argParser(
+      readWeights,
+    ),
+    option('--timeout <ms>', `deadline of a response (default: ${defaultTimeoutMs})`).argParser(
+      duration(1, 60_000),
+    ),
+    option('--arrivals <name>', 'even or random gaps between requests (default: regular)').choices(
+      arrivalKinds,
+    ),
+    option('--i-own-this-target', 'confirmation for servers on another machine'),
+  ];
+}
 
 export function addCompare(balance: Command): void {
-  const ownOptions = [
-    new Option('--get <path...>', 'with --backend: paths to request (default: /)'),
-    new Option(
-      '--header <line>',
-      "with --backend: header of every request, as in 'Host: shop.test'; can be repeated",
-    ).argParser(repeatable),
-    new Option(
-      '--weights <list>',
-      'with --backend: weights for `weighted`, as in 3,1 (default: measured)',
-    ).argParser(readWeights),
-    new Option(
-      '--timeout <ms>',
-      `with --backend: deadline of a response (default: ${defaultTimeoutMs})`,
-    ).argParser(duration(1, 60_000)),
-    new Option(
-      '--arrivals <name>',
-      'with --backend: even or random gaps between requests (default: regular)',
-    ).choices(arrivalKinds),
-    new Option('--i-own-this-target', 'with --backend: confirmation for servers on another machine'),
-  ];
+  const ownOptions = newOwnOptions();
   const command = addLabAlias(
     balance,
     'compare',
@@ -71,42 +90,69 @@ export function addCompare(balance: Command): void {
       return runLab();
     },
   );
-  command?.description('compare the strategies on your own servers, or on the back ends of `lab balancing`');
-  for (const option of command?.options ?? []) {
-    const ownDefault = ownDefaults[option.name()];
-    if (ownDefault !== undefined)
-      option.defaultValueDescription = `${option.defaultValueDescription} for the lab; with --backend, ${ownDefault}`;
+  if (command === undefined) return;
+  command.description(
+    'compare nginx configurations on your own servers, or the strategies of `lab balancing`',
+  );
+  for (const option of command.options) {
+    if (option.name() === 'rate') option.defaultValueDescription += ' for the lab; with --backend, measured';
+    if (option.name() === 'strategies') shareStrategies(option, command);
   }
-  command?.addOption(
+  command.addOption(
     new Option('--backend <url>', 'a server of your own; give it once for each server')
       .argParser(repeatable)
-      .conflicts(['scenario', 'strategies', 'events']),
+      .conflicts(['scenario', 'events']),
   );
-  for (const option of ownOptions) command?.addOption(option);
-  command?.addHelpText('after', help);
+  for (const option of ownOptions) command.addOption(option);
+  command.addHelpText('after', help);
+}
+
+/** The lab has other strategies than --backend, which may come later in the command. So the list stays a text for it. */
+function shareStrategies(option: Option, command: Command): void {
+  const { parseArg } = option;
+  option.description += `; with --backend, of ${ownStrategies.join(', ')}`;
+  option.defaultValueDescription += ' for the lab; with --backend, as the measurements suggest';
+  option.argParser((text, earlier) =>
+    argumentsOf(command).some((word) => /^--backend(?:=|$)/.test(word)) ? text : parseArg?.(text, earlier),
+  );
+}
+
+/** The words of the command line after the program's name. */
+function argumentsOf(command: Command): string[] {
+  return command.parent === null ? command.args : argumentsOf(command.parent);
 }
 
 async function compare(options: CompareOptions, command: Command): Promise<void> {
-  const { html, json, seed } = options;
+  const { html, json } = options;
   // The defaults of these options are for the lab's back ends.
-  const given = (name: string): number | undefined =>
-    command.getOptionValueSource(name) === 'default' ? undefined : (command.getOptionValue(name) as number);
+  const isGiven = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
+  const [rate, strategies] = [
+    isGiven('rate') ? options.rate : undefined,
+    isGiven('strategies') ? options.strategies : undefined,
+  ];
   prepareOutputFiles({ html });
-  const plan = {
-    ...(await planOwnServers(options)),
-    rate: given('rate'),
-    rounds: given('rounds'),
-    seconds: given('seconds'),
-    seed,
-  };
-  const report = (text: string): void => void process.stderr.write(`… ${text}\n`);
-  const result = await withCleanup((cleanup) => {
+  const date = new Date().toISOString();
+  showStatus('reading the files');
+  const plan = await planOwnServers({ ...options, rate, strategies }).finally(clearStatus);
+  const measured = await withCleanup((cleanup) => {
     cleanup.onInterrupt(() => tellInterrupted('before the last round, so there is no result'));
-    return compareOwnServers({ ...plan, report }, cleanup);
-  });
-  if (json)
-    printJson({ ...result, strategies: result.strategies.map(({ latency: _latency, ...row }) => row) });
-  else process.stdout.write(`\n${describeOwnResult(result)}\n`);
-  if (html !== undefined) writeOutputFile(html, renderOwnHtml(result));
-  process.exitCode = result.doubts.length > 0 ? 2 : 0;
+    return new OwnComparison(plan, cleanup, tellProgress).measure();
+  }).finally(clearStatus);
+  const { inputs, requestCounts } = plan;
+  const report = {
+    ...toOwnResult(measured, plan),
+    date,
+    command: describeCommand(argumentsOf(command), options),
+    inputs,
+  };
+  if (json) printJson({ ...report, requestCounts });
+  else process.stdout.write(`\n${describeOwnReport(report)}\n`);
+  if (html !== undefined) writeOutputFile(html, renderOwnReport(report, measured));
+  process.exitCode = report.outcome === 'unknown' ? 2 : 0;
+}
+
+function tellProgress(text: string): void {
+  if (process.stderr.isTTY && text.startsWith('round ')) return showStatus(text);
+  clearStatus();
+  process.stderr.write(`… ${text}\n`);
 }

@@ -21,13 +21,14 @@ import { errorCount, type LoadResult } from '#load/load-result.js';
 import { renderCsv, renderLog } from '#load/report/load-csv.js';
 import { renderLoadHtml } from '#load/report/load-html.js';
 import { summarizeLoad } from '#load/report/load-summary.js';
+import { describeRequests } from '#load/requests/read-requests.js';
 import { defaultRetry, retryKeys, retryLimits } from '#load/retry-policy.js';
 import { runLoad, type LoadProgress } from '#load/run-load.js';
 import { scenarios } from '#load/scenarios.js';
 import { findServer, type FoundShop } from '../find-shop.js';
 import { labOptions } from '../lab-options.js';
 import { eventsOption, newEventOutput } from '../lab-output.js';
-import { planLoad, workersFor, type LoadOptions } from '../load-options.js';
+import { allowWritesHelp, planLoad, requestsHelp, workersFor, type LoadOptions } from '../load-options.js';
 import { addShopOptions, duration, percent, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { describeCapacity, renderCapacityHtml } from '../reports/capacity-report.js';
@@ -51,6 +52,8 @@ export function addLoad(program: Command): void {
   command
     .option('--closed', 'closed loop: each of --connections clients sends its next request after a response')
     .option('--get <path...>', 'paths to request instead of a scenario')
+    .addOption(new Option('--requests <file>', requestsHelp).conflicts(['get', 'protocol', 'inCluster']))
+    .option('--allow-writes', allowWritesHelp)
     .addOption(
       new Option('--protocol <name>', 'commit protocol of the orders (default: the one of the shop)').choices(
         protocolNames,
@@ -136,7 +139,8 @@ function addSendingOptions(command: Command): Command {
       wholeNumber(0, 0x7fffffff),
       1,
     )
-    .option('--i-own-this-target', 'confirmation for a target on another machine');
+    .option('--i-own-this-target', 'confirmation for a target on another machine')
+    .option('--insecure', 'accept any certificate of an https:// target on another machine');
 }
 
 function addRetryOptions(command: Command): Command {
@@ -216,7 +220,9 @@ async function searchCapacity(options: LoadCommandOptions): Promise<void> {
     cleanup.onInterrupt(() => tellInterrupted('before the capacity was found, so there is no report'));
     if (state !== undefined) cleanup.defer(lockShop(state, 'load'));
     if (strategy !== undefined) await useStrategy(shop, strategy, cleanup);
-    return findCapacity(cleanup, await prepareLoad(shop, options), {
+    const plan = await prepareLoad(shop, options);
+    for (const text of describeSource(plan)) process.stderr.write(`${text}\n`);
+    return findCapacity(cleanup, plan, {
       maxP99Ms,
       maxRate,
       state,
@@ -266,7 +272,7 @@ function report(
 ): void {
   const { csv, log, html, json, events } = options;
   const machines = listMachines(shop);
-  const notes = versions === undefined ? machines : [...machines, versions];
+  const notes = [...describeSource(result.plan), ...machines, ...(versions === undefined ? [] : [versions])];
   clearStatus();
   if (json) printJson({ ...summarizeLoad(result), machines: machines[0], versions, interrupted });
   else if (!events) process.stdout.write(`\n${[describeLoad(result), ...notes].join('\n')}\n`);
@@ -291,6 +297,10 @@ function reportInterrupted(
 /** The password hashes of the new accounts would keep a small machine busy for seconds. */
 function prepareLoad(shop: FoundShop, options: LoadOptions): Promise<LoadPlan> {
   return withoutQuotas(shop.launched?.state, maxPreparationMs, () => planLoad(shop, options));
+}
+
+function describeSource({ requestCounts }: LoadPlan): string[] {
+  return requestCounts === undefined ? [] : [describeRequests(requestCounts)];
 }
 
 /** A sentence for the reports of a shop whose machines have CPU quotas. */

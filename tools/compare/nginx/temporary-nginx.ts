@@ -1,4 +1,4 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +10,15 @@ import { answersOk } from '#launcher/system/readiness.js';
 import { findSystemUser } from '#launcher/system/system-user.js';
 
 const startTimeoutMs = 10_000;
+const maxLogLength = 2 ** 22;
+/** By the path of nginx. A comparison starts hundreds of instances, and finding the arguments runs two programs. */
+const knownArguments = new Map<string, string[]>();
+
+/** Such as `1.22.1`. */
+export function findNginxVersion(): string {
+  const { stderr } = spawnSync(findServer('nginx'), ['-v'], { encoding: 'utf8' });
+  return /\/(\d+\.\d+\.\d+)/.exec(stderr)?.[1] ?? 'unknown';
+}
 
 /** An nginx in a temporary folder. Its configuration must keep it in the foreground, and log to standard error. */
 export class TemporaryNginx {
@@ -23,17 +32,20 @@ export class TemporaryNginx {
     chmodSync(folder, 0o755);
     writeFileSync(join(folder, 'nginx.conf'), configuration);
     const command = findServer('nginx');
-    this.nginx = spawn(command, [...nginxArguments(command), ...workerArguments()], {
+    this.nginx = spawn(command, argumentsOf(command), {
       cwd: folder,
       stdio: ['ignore', 'ignore', 'pipe'],
     });
-    this.nginx.stderr?.on('data', (text: Buffer) => (this.log += text.toString()));
+    this.nginx.stderr?.on('data', (text: Buffer) => {
+      if (this.log.length < maxLogLength) this.log += text.toString();
+    });
   }
 
   /** Resolves to true when `/healthz` responds at `port`, and to false if nginx ends or stays silent. */
   async starts(port: number): Promise<boolean> {
-    await waitFor(async () => this.hasEnded || answersOk(port, '/healthz'), { timeoutMs: startTimeoutMs });
-    return !this.hasEnded && answersOk(port, '/healthz');
+    const options = { timeoutMs: startTimeoutMs, intervalMs: 10 };
+    const isDone = await waitFor(async () => this.hasEnded || answersOk(port, '/healthz'), options);
+    return isDone === true && !this.hasEnded;
   }
 
   reload(configuration: string): void {
@@ -43,7 +55,7 @@ export class TemporaryNginx {
 
   async close(): Promise<void> {
     if (!this.hasEnded) {
-      const ended = once(this.nginx, 'exit');
+      const ended = once(this.nginx, 'close');
       this.nginx.kill('SIGTERM');
       await ended;
     }
@@ -53,6 +65,12 @@ export class TemporaryNginx {
   private get hasEnded(): boolean {
     return this.nginx.exitCode !== null || this.nginx.signalCode !== null;
   }
+}
+
+function argumentsOf(command: string): string[] {
+  const found = knownArguments.get(command) ?? [...nginxArguments(command), ...workerArguments()];
+  knownArguments.set(command, found);
+  return found;
 }
 
 /** Under root, nginx would choose the workers' user and group by itself, and that group may not exist. */

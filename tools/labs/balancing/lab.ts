@@ -1,12 +1,10 @@
 import { z } from 'zod';
 
 import { Failure } from '#client/failure.js';
-import { findWinners, minRounds, rangeOf } from '#load/compare-rounds.js';
 import { clientStrategies, type ClientStrategy } from '#protocols/balancing/strategy.js';
 import type { Act, Lab, Verdict } from '../shared/lab.js';
 import type { CompareResult } from './compare-result.js';
 import { compareScenarioNames, type CompareScenarioName } from './compare-scenario.js';
-import { margin } from './order-agreement.js';
 import { runCompare, type CompareStep } from './run-compare.js';
 
 export interface BalancingResult {
@@ -33,8 +31,8 @@ const params = z.strictObject({
     .array(z.enum(clientStrategies))
     .min(1)
     .default(clientStrategies.filter((strategy) => strategy !== 'pinned')),
-  rounds: z.int().min(1).max(20).default(3),
-  seconds: z.int().min(1).max(60).default(4).meta({ unit: 's' }),
+  rounds: z.int().min(1).max(20).optional(),
+  seconds: z.int().min(1).max(60).optional().meta({ unit: 's' }),
   rate: z.int().min(1).max(5_000).default(560).meta({ unit: '/s' }),
   seed: z.int().min(0).max(0x7fffffff).default(1),
 });
@@ -66,15 +64,18 @@ export const balancingLab: Lab<typeof params, BalancingEvent, BalancingResult> =
   },
 
   judge: ({ results }) =>
-    results.map(({ scenario, rows, missedSchedules }) => {
+    results.map(({ scenario, rows, outcome, winners }) => {
       const verdict = { kind: 'verdict', scenario } as const;
-      if (missedSchedules > 0) return { ...verdict, code: 'unknown', ok: false };
-      const ranges = rows
-        .filter(({ rounds }) => rounds.length >= minRounds)
-        .map(({ strategy, rounds }) => ({ strategy, ...rangeOf(rounds.map(({ p99Ms }) => p99Ms)) }));
-      const strategies = findWinners(ranges, margin).map(({ strategy }) => strategy);
-      if (strategies.length === 0) return { ...verdict, code: 'no-winner', ok: true };
-      const p99Ms = Math.min(...rows.flatMap((row) => (strategies.includes(row.strategy) ? row.p99Ms : [])));
-      return { ...verdict, code: 'lowest-p99', ok: true, strategies, p99Ms };
+      if (outcome === 'unknown') return { ...verdict, code: 'unknown', ok: false };
+      const best = winners.flatMap((winner) => rows.filter(({ strategy }) => strategy === winner));
+      if (best[0] === undefined) return { ...verdict, code: 'no-winner', ok: true };
+      const strategies = best.map(({ strategy }) => strategy);
+      return {
+        ...verdict,
+        code: 'lowest-p99',
+        ok: true,
+        strategies,
+        p99Ms: Math.min(...best.map(({ p99Ms }) => p99Ms)),
+      };
     }),
 };

@@ -1,17 +1,22 @@
 import { balancingLab } from './lab.js';
-import { winnersOf, type CompareResult, type CompareRow, type Winner } from './compare-result.js';
+import type { CompareResult, CompareRow } from './compare-result.js';
 import type { CompareScenarioName } from './compare-scenario.js';
-import { margin } from './order-agreement.js';
+import {
+  describeGains,
+  describeMargins,
+  describeOpenQuestion,
+  describeStanding,
+  percent,
+} from '#compare/report/sentences.js';
 import { renderHtmlTable, renderPage, renderParagraph } from '#load/report/html-page.js';
 import { percentileCurve } from '#load/report/load-html.js';
 import { Histogram, type HistogramCounts } from '#protocols/histogram.js';
-import { counted } from '#rendering/counted.js';
 import { renderTable } from '#rendering/text-table.js';
 import { labReport, type LabReport } from '../shared/report/lab-report.js';
 import { en } from './texts.js';
 
 const header = [
-  ...['strategy', 'chosen by', 'shares %', 'fairness', 'p50 ms', 'p95', 'p99', 'p99.9'],
+  ...['strategy', 'result', 'chosen by', 'blocks', 'shares %', 'fairness', 'p50 ms', 'p95', 'p99', 'p99.9'],
   ...['errors', 'retries', 'moved'],
 ];
 
@@ -53,9 +58,9 @@ export const balancingReport: LabReport = labReport(balancingLab, {
   summary: 'compare the balancing strategies under the same load, on back ends that the lab starts itself',
   params: {
     scenario: 'condition of the back ends',
-    strategies: 'strategies to compare',
-    rounds: 'measurements of each strategy',
-    seconds: 'duration of each measurement',
+    strategies: 'strategies to compare, the baseline first',
+    rounds: 'blocks of each strategy, by default until the answer is clear',
+    seconds: 'duration of each block, by default growing from 1 s',
     rate: 'requests per second',
     seed: 'seed of the random choices; the same seed sends the same requests',
   },
@@ -74,16 +79,6 @@ export const balancingReport: LabReport = labReport(balancingLab, {
   page: ({ results }) => renderBalancingPage(results, new Date()),
 });
 
-const winnerTexts: Readonly<Record<Winner['at'], readonly [title: string, show: (value: number) => string]>> =
-  {
-    p50: ['median latency', (value) => `${value.toFixed(1)} ms`],
-    p99: ['p99', (value) => `${value.toFixed(1)} ms`],
-    p999: ['p99.9', (value) => `${value.toFixed(1)} ms`],
-    fairness: ['fairness', (value) => value.toFixed(3)],
-    errors: ['fewest errors', String],
-    moved: ['fewest clients moved when a back end left', (value) => `${(value * 100).toFixed(0)} %`],
-  };
-
 function renderScenario(result: CompareResult): string {
   const { scenario, rows } = result;
   return [
@@ -91,61 +86,54 @@ function renderScenario(result: CompareResult): string {
     `${scenarios[scenario].title}. ${scenarios[scenario].question}`,
     describeLoad(result),
     '',
-    renderTable(header, rows.map(cells)),
+    renderTable(
+      header,
+      rows.map((row) => cells(row, result)),
+    ),
     '',
-    ...winnersOf(result).map(({ at, strategies, value }) => {
-      const [title, show] = winnerTexts[at];
-      return `${title}: ${named(strategies, rows)} (${show(value)})`;
-    }),
-    '',
-    describeRounds(result),
+    ...describeOutcome(result),
   ].join('\n');
 }
 
-function cells(row: CompareRow): string[] {
+function cells(row: CompareRow, { winners }: CompareResult): string[] {
   const { strategy, side, shares, fairness, p50Ms, p95Ms, p99Ms, p999Ms, movedShare } = row;
   return [
     strategy,
+    describeStanding(row, winners),
     side,
+    String(row.rounds.length),
     Object.values(shares)
       .map((share) => (share * 100).toFixed(0))
       .join('/'),
     fairness.toFixed(3),
     ...[p50Ms, p95Ms, p99Ms, p999Ms].map((ms) => ms.toFixed(1)),
-    String(row.errorCount),
+    row.errorCount === 0 ? '0' : percent(row.errorCount / row.requests),
     String(row.retries),
     movedShare === undefined ? '-' : `${(movedShare * 100).toFixed(0)} %`,
   ];
 }
 
-function named(strategies: readonly string[], rows: readonly CompareRow[]): string {
-  return strategies.length === rows.length && rows.length > 1 ? 'all equal' : strategies.join(', ');
-}
-
-function describeLoad({ rate, seconds, seed, rows }: CompareResult): string {
-  const rounds = rows[0]?.rounds.length ?? 0;
+function describeLoad({ rate, seconds, seed }: CompareResult): string {
   return (
-    `${rate} requests/s for ${seconds} s, seed ${seed}; ${rounds === 1 ? 'one round' : `medians of ${rounds} rounds`}. Latencies begin at the scheduled ` +
-    'time, and include correct responses only. Errors are rejections by a full back end, and missing responses. Fairness is ' +
+    `${rate} requests/s in blocks of about ${seconds.toFixed(1)} s, seed ${seed}. Strategies that are behind get fewer blocks. ` +
+    'Errors are rejections by a full back end, and missing responses. Fairness is ' +
     'Jain’s index of the responses in proportion to the weights. Moved is the share of clients that change their back end ' +
     'after another one has left the list.'
   );
 }
 
-/** Rounds that missed their schedule prove no order, even if they agree. So a warning replaces the agreement. */
-function describeRounds(result: CompareResult): string {
-  if (result.missedSchedules === 0) return describeAgreement(result);
-  return `! In ${counted(result.missedSchedules, 'run')} the load tester missed its schedule: the back ends stalled, or the machine was busy.`;
-}
-
-function describeAgreement({ contradictions, rows }: CompareResult): string {
-  const rounds = rows[0]?.rounds.length ?? 0;
-  if (rounds < 2) return 'A single round does not show whether the result is repeatable.';
-  const tie = `differences below ${margin.share * 100} % count as a tie`;
-  if (contradictions.length === 0)
-    return `The ${rounds} rounds agree on the order of the strategies in p99 (${tie}).`;
-  const pairs = contradictions.map(({ one, other }) => `${one} and ${other}`);
-  return `The ${rounds} rounds do not agree on the order in p99 of ${pairs.join('; ')} (${tie}).`;
+function describeOutcome({ outcome, baseline, winners, rows }: CompareResult): string[] {
+  const [best, usual] = [winners[0], baseline].map((name) => rows.find(({ strategy }) => strategy === name));
+  if (best?.duel !== undefined)
+    return [
+      `${best.strategy} against ${baseline}:`,
+      ...describeGains(best.duel, 'p99').map((gain) => `    ${gain}`),
+    ];
+  if (outcome === 'equal' && usual !== undefined)
+    return [
+      `Against ${baseline}, no strategy gains more than ${describeMargins({ ...usual, errors: usual.errorCount })}.`,
+    ];
+  return [describeOpenQuestion(rows, baseline) ?? ''];
 }
 
 /** The comparison as one HTML file without external resources. */
@@ -158,40 +146,20 @@ export function renderBalancingPage(results: readonly CompareResult[], madeAt: D
 
 function scenarioParts(result: CompareResult): string[] {
   const { scenario, rows } = result;
-  const best = result.missedSchedules > 0 ? new Set() : bestCells(rows);
   return [
     `<h2>${scenarios[scenario].title}</h2>`,
     renderParagraph(scenarios[scenario].question),
-    renderHtmlTable(header, rows.map(cells), (row, column) => best.has(`${row},${column}`)),
-    '<ul>',
-    ...winnersOf(result).map(
-      ({ at, strategies, value }) =>
-        `<li>${winnerTexts[at][0]}: <b>${named(strategies, rows)}</b> (${winnerTexts[at][1](value)})</li>`,
+    renderHtmlTable(
+      header,
+      rows.map((row) => cells(row, result)),
+      (row) => rows[row]?.strategy === result.winners[0],
     ),
-    '</ul>',
-    renderParagraph(describeRounds(result), result.missedSchedules > 0 ? 'warning' : 'plain'),
+    ...describeOutcome(result).map((line) => renderParagraph(line)),
     percentileCurve(
       rows.map(({ strategy, latency }) => ({ name: strategy, histogram: histogramOf(latency) })),
     ),
     renderParagraph(describeLoad(result), 'dim'),
   ];
-}
-
-/** The best of each column of latencies, by row and column. */
-function bestCells(rows: readonly CompareRow[]): ReadonlySet<string> {
-  const columns: ReadonlyArray<[number, (row: CompareRow) => number]> = [
-    [3, ({ fairness }) => -fairness],
-    [4, ({ p50Ms }) => p50Ms],
-    [5, ({ p95Ms }) => p95Ms],
-    [6, ({ p99Ms }) => p99Ms],
-    [7, ({ p999Ms }) => p999Ms],
-  ];
-  return new Set(
-    columns.map(([column, cost]) => {
-      const costs = rows.map(cost);
-      return `${costs.indexOf(Math.min(...costs))},${column}`;
-    }),
-  );
 }
 
 function histogramOf(counts: HistogramCounts): Histogram {

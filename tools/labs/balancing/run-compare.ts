@@ -1,26 +1,27 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Histogram } from '#protocols/histogram.js';
 import {
   frontDoorStrategies,
   type ClientStrategy,
   type FrontDoorStrategy,
 } from '#protocols/balancing/strategy.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
-import { alternate } from '#load/compare-rounds.js';
+import { histogramOf } from '#compare/report/plots.js';
+import { sum } from '#compare/rule/figures.js';
+import { blocksOf } from '#compare/rule/judge.js';
+import { defaultBudgetMs, race, type Turn } from '#compare/rule/race.js';
+import { sendBlock, type MeasuredBlock } from '#compare/send-block.js';
 import { clientAddress, type LoadPlan, type RequestKind } from '#load/load-plan.js';
-import type { LoadResult } from '#load/load-result.js';
-import { runLoad } from '#load/run-load.js';
 import type { Step } from '../shared/lab.js';
 import { requireResponses } from '#shop-access/observe/require-responses.js';
 import { BackEnds } from './back-ends.js';
 import type { Balancer } from './balancer.js';
 import { ChoosingBalancer } from './choosing-balancer.js';
 import {
-  summarizeCompare,
-  summarizeRow,
-  summarizeRun,
+  summarizeBlocks,
   type CompareResult,
+  type CompareRow,
   type CompareRun,
+  type LabBlock,
 } from './compare-result.js';
 import {
   compareScenarios,
@@ -43,8 +44,8 @@ export type CompareStep =
 export interface CompareOptions {
   readonly scenario: CompareScenarioName;
   readonly strategies: readonly ClientStrategy[];
-  readonly rounds: number;
-  readonly seconds: number;
+  readonly rounds?: number | undefined;
+  readonly seconds?: number | undefined;
   readonly rate: number;
   readonly seed: number;
   readonly emit: (event: CompareStep) => void;
@@ -53,94 +54,125 @@ export interface CompareOptions {
 
 const clients = 64;
 const connections = 1_024;
-const warmUpMs = 1_000;
+const warmUpMs = 400;
 const timeoutMs = 5_000;
 /** Long enough for several responses to each client. */
 const stickySeconds = 2;
-/** Time that a load needs before its warm-up. */
-const loadStartMs = 400;
+/** A block is long enough for the restart of all back ends. */
+const eventSeconds = 3;
 /** Requests that were sent before the removal of a back end have arrived by then. */
 const drainMs = 150;
 const differentPaths = 100;
 
-/** Runs every strategy under the same load against the same back ends, round by round. */
+/** Runs the comparison of `balance compare --backend` on the lab's back ends. The first strategy is the baseline. */
 export async function runCompare(options: CompareOptions): Promise<CompareResult> {
-  const { strategies, rounds, emit, seconds, rate, seed } = options;
-  const name = options.scenario;
+  const { strategies, emit, seconds, rate, seed, scenario: name } = options;
   const scenario: CompareScenario = compareScenarios[name];
-  const runs = new Map<ClientStrategy, CompareRun[]>();
-  const latencies = new Map<ClientStrategy, Histogram>();
-  for (const [strategy, round] of alternate(strategies, rounds)) {
-    emit({ kind: 'step', code: 'measure', scenario: name, strategy, round });
-    const { run, latency } = await measure(scenario, strategy, options);
-    runs.set(strategy, [...(runs.get(strategy) ?? []), run]);
-    const sum = latencies.get(strategy) ?? new Histogram();
-    sum.add(latency.toCounts());
-    latencies.set(strategy, sum);
+  const beganAtMs = performance.now();
+  const backEnds = await BackEnds.start(scenario.backEnds);
+  try {
+    const track = {
+      names: () => strategies,
+      measure: (strategy: string, turn: Turn): Promise<LabBlock> => {
+        emit({
+          kind: 'step',
+          code: 'measure',
+          scenario: name,
+          strategy: strategy as ClientStrategy,
+          round: turn.round,
+        });
+        return measure(backEnds, strategy as ClientStrategy, turn, options);
+      },
+      elapsedMs: () => performance.now() - beganAtMs,
+    };
+    const { rounds, duels, outcome, baseline, winners } = await race(track, {
+      ...{ by: 'p99', seed, budgetMs: defaultBudgetMs, firstSeconds: 1 },
+      seconds: seconds ?? (scenario.event && eventSeconds),
+      rounds: options.rounds ?? (strategies.length === 1 ? 1 : undefined),
+    });
+    const summarize = (blocks: readonly LabBlock[]): CompareRun =>
+      summarizeBlocks(blocks, backEnds.names, scenario.backEnds);
+    const rows: CompareRow[] = [];
+    for (const strategy of strategies) {
+      const blocks = blocksOf(rounds, strategy);
+      if (isHash(strategy)) emit({ kind: 'step', code: 'measure-moved', scenario: name, strategy });
+      rows.push({
+        ...{ strategy, side: sideOf(strategy), duel: duels.get(strategy), ...summarize(blocks) },
+        rounds: blocks.map((block) => summarize([block])),
+        movedShare: isHash(strategy) ? await measureMoved(backEnds, strategy, options) : undefined,
+        latency: histogramOf(blocks).toCounts(),
+      });
+    }
+    const lengths = blocksOf(rounds, baseline).map((block) => block.seconds);
+    return {
+      scenario: name,
+      rate,
+      seconds: sum(lengths) / lengths.length,
+      seed,
+      outcome,
+      baseline,
+      winners,
+      rows,
+    };
+  } finally {
+    await backEnds.close();
   }
-  const rows = [];
-  for (const strategy of strategies) {
-    const latency = (latencies.get(strategy) ?? new Histogram()).toCounts();
-    const of = { strategy, side: sideOf(strategy), latency, rounds: runs.get(strategy) ?? [] };
-    if (isHash(strategy)) {
-      emit({ kind: 'step', code: 'measure-moved', scenario: name, strategy });
-      rows.push(summarizeRow(of, await measureMoved(scenario, strategy, options)));
-    } else rows.push(summarizeRow(of, undefined));
-  }
-  return summarizeCompare({ scenario: name, rate, seconds, seed, rows });
 }
 
-async function measure(
-  scenario: CompareScenario,
+function measure(
+  backEnds: BackEnds,
   strategy: ClientStrategy,
+  turn: Turn,
   options: CompareOptions,
-): Promise<{ run: CompareRun; latency: Histogram }> {
-  return withBalancer(scenario, strategy, async (backEnds, balancer) => {
-    const plan = planFor(scenario, balancer.port, options, options.seconds);
-    const [result] = await Promise.all([
-      runLoad(plan, { signal: options.signal }),
-      perform(scenario, backEnds, balancer, options.seconds * 1000),
+): Promise<LabBlock> {
+  const scenario: CompareScenario = compareScenarios[options.scenario];
+  return withBalancer(backEnds, strategy, options.signal, async (balancer) => {
+    const [block] = await Promise.all([
+      send(planFor(scenario, balancer.port, options, turn), strategy),
+      perform(scenario, backEnds, balancer, turn.seconds * 1000),
     ]);
-    requireResponses(result.total.latency.count, `the load under ${strategy}`, result.total.errors);
-    const retries = await balancer.retries();
-    const run = summarizeRun(result, backEnds.names, scenario.backEnds, retries);
-    return { run, latency: result.total.latency };
+    if (scenario.event === 'kill-last') await backEnds.start(backEnds.count - 1);
+    return { ...block, retries: await balancer.retries() };
   });
 }
 
 /** Removes the back end from the list, so that the hash strategies distribute the clients anew. */
-async function measureMoved(
-  scenario: CompareScenario,
+function measureMoved(
+  backEnds: BackEnds,
   strategy: ClientStrategy,
   options: CompareOptions,
 ): Promise<number> {
-  // With a hot client, most other clients would send too few requests to have a usual back end.
-  const { hotClientShare: _hot, ...even } = scenario;
-  return withBalancer(even, strategy, async (backEnds, balancer) => {
-    const load = (): Promise<LoadResult> =>
-      runLoad(planFor(even, balancer.port, options, stickySeconds), { signal: options.signal });
-    const before = await load();
+  return withBalancer(backEnds, strategy, options.signal, async (balancer) => {
+    // With a hot client, most other clients would send too few requests to have a usual back end.
+    const plan = planFor({}, balancer.port, options, { round: 0, seconds: stickySeconds });
+    const before = await send(plan, strategy);
     await balancer.update(backEnds.servers().slice(0, -1));
-    const after = await load();
-    for (const { total } of [before, after])
-      requireResponses(total.latency.count, `the load under ${strategy}`, total.errors);
-    return movedShare(homesOf(before.clients), homesOf(after.clients));
+    return movedShare(homesOf(before.clients), homesOf((await send(plan, strategy)).clients));
   });
 }
 
+async function send(plan: LoadPlan, strategy: ClientStrategy): Promise<MeasuredBlock> {
+  const block = await sendBlock(plan);
+  requireResponses(
+    block.requests - block.errors,
+    `the load under ${strategy}`,
+    Object.fromEntries(block.total.errors),
+  );
+  return block;
+}
+
 async function withBalancer<T>(
-  scenario: CompareScenario,
+  backEnds: BackEnds,
   strategy: ClientStrategy,
-  work: (backEnds: BackEnds, balancer: Balancer) => Promise<T>,
+  signal: AbortSignal,
+  work: (balancer: Balancer) => Promise<T>,
 ): Promise<T> {
-  const backEnds = await BackEnds.start(scenario.backEnds);
-  let balancer: Balancer | undefined;
+  signal.throwIfAborted();
+  const balancer = await startBalancer(strategy, backEnds.servers());
   try {
-    balancer = await startBalancer(strategy, backEnds.servers());
-    return await work(backEnds, balancer);
+    return await work(balancer);
   } finally {
-    await balancer?.close();
-    await backEnds.close();
+    await balancer.close();
   }
 }
 
@@ -171,11 +203,11 @@ async function perform(
 ): Promise<void> {
   if (event === undefined) return;
   if (event === 'kill-last') {
-    await delay(loadStartMs + warmUpMs + durationMs / 3);
+    await delay(warmUpMs + durationMs / 3);
     await backEnds.kill(specs.length - 1);
     return;
   }
-  await delay(loadStartMs + warmUpMs + durationMs / 10);
+  await delay(warmUpMs + durationMs / 10);
   for (let index = 0; index < backEnds.count; index++) {
     await balancer.update(backEnds.servers(index));
     await delay(drainMs);
@@ -186,10 +218,10 @@ async function perform(
 }
 
 function planFor(
-  { hotClientShare }: CompareScenario,
+  { hotClientShare }: Pick<CompareScenario, 'hotClientShare'>,
   port: number,
   { rate, seed }: CompareOptions,
-  seconds: number,
+  { round, seconds }: Turn,
 ): LoadPlan {
   return {
     host: '127.0.0.1',
@@ -199,7 +231,7 @@ function planFor(
     durationMs: seconds * 1000,
     warmUpMs,
     timeoutMs,
-    seed,
+    seed: seed + round,
     clients,
     // Not every system has 64 loopback addresses, so the balancers tell the clients apart by a header.
     sharesAddress: true,

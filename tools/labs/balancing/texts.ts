@@ -39,9 +39,10 @@ export const en: Texts = {
       (scenario === 'uneven-weights'
         ? ' Every strategy except round-robin was given the right weights.'
         : ''),
-    'no-winner': ({ scenario }) => `${scenario}: no strategy clearly beats another in two or more rounds.`,
+    'no-winner': ({ scenario }) =>
+      `${scenario}: no strategy beats the first strategy by more than the margin.`,
     unknown: ({ scenario }) =>
-      `${scenario}: the load missed its schedule, so this run names no winner. Stop other programs, or lower the rate.`,
+      `${scenario}: the differences may be noise, so the winner is unknown. Run more rounds or fewer strategies, or stop other programs.`,
   },
 };
 
@@ -76,7 +77,7 @@ export const zh: Texts = {
     'lowest-p99': ({ scenario, strategies, p99Ms }) =>
       `最慢的 1 % 请求等待最短的策略：${strategies.join('、')}，最低 ${p99Ms.toFixed(0)} ms。` +
       (scenario === 'uneven-weights' ? '除 round-robin 外，每种策略都使用了正确的权重。' : ''),
-    'no-winner': () => '没有哪种策略在两轮或更多轮中明显胜过其他策略。',
-    unknown: () => '负载没有按计划发出，因此本次运行不评出胜者。请停止其他程序，或降低请求速率。',
+    'no-winner': () => '没有哪种策略比第一种策略好出容差范围。',
+    unknown: () => '差异可能只是噪声，因此胜者未知。请增加轮数、减少策略，或停止其他程序。',
   },
 };

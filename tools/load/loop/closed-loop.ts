@@ -16,6 +16,8 @@ const pauseAfterLossMs = 10;
 export class ClosedLoopRun {
   private readonly make: ReturnType<typeof newRequestMaker>;
   private next: number;
+  /** The earliest time for a further request. Time that the clients have lost in a stall is not made up. */
+  private nextFreeMs: number;
 
   constructor(
     private readonly plan: WorkerPlan,
@@ -26,6 +28,7 @@ export class ClosedLoopRun {
   ) {
     this.make = newRequestMaker(plan);
     this.next = plan.worker;
+    this.nextFreeMs = -plan.warmUpMs;
     for (let user = plan.worker; user < loop.connections; user += plan.workers)
       this.ask(clientAt(plan, user / loop.connections));
   }
@@ -46,22 +49,23 @@ export class ClosedLoopRun {
 
   private ask(client: number): void {
     this.next += this.plan.workers;
-    this.send(client, this.next - this.plan.workers);
+    const atMs = Math.max(this.nextFreeMs, this.pacer.now());
+    this.nextFreeMs = atMs + (1_000 * this.plan.workers) / (this.loop.maxRate ?? Infinity);
+    this.send(client, this.next - this.plan.workers, atMs);
   }
 
-  /** No request leaves before the warm-up begins, or before `maxRate` allows its number. */
-  private send(client: number, number: number): void {
+  /** No request leaves before the warm-up begins, or before `maxRate` allows it. */
+  private send(client: number, number: number, atMs: number): void {
     const nowMs = this.pacer.now();
-    if (nowMs >= this.plan.durationMs) return;
-    const waitMs = (1_000 * number) / (this.loop.maxRate ?? Infinity) - this.plan.warmUpMs - nowMs;
-    if (waitMs > 0) return this.sendAfter(Math.ceil(waitMs), client, number);
+    if (Math.max(nowMs, atMs) >= this.plan.durationMs) return;
+    if (atMs > nowMs) return this.sendAfter(Math.ceil(atMs - nowMs), client, number, atMs);
     const request = { ...this.make(number, nowMs, nowMs), client };
     this.onDue(request);
     this.pool.submit(request);
   }
 
   /** A method of its own, because a closure in `send` would cost every request an allocation. */
-  private sendAfter(waitMs: number, client: number, number: number): void {
-    setTimeout(() => this.send(client, number), waitMs);
+  private sendAfter(waitMs: number, client: number, number: number, atMs: number): void {
+    setTimeout(() => this.send(client, number, atMs), waitMs);
   }
 }

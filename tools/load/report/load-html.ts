@@ -9,7 +9,9 @@ import { renderPlot, type PlotLine } from './svg-plot.js';
 export function renderLoadHtml(result: LoadResult, madeAt: Date, notes: readonly string[] = []): string {
   const { plan, schedule, rates, total } = result;
   const parts = [
-    renderParagraph(`http://${authorityOf(plan)}, ${madeAt.toISOString()}. ${describePlan(plan)}`),
+    renderParagraph(
+      `${plan.tls === undefined ? 'http' : 'https'}://${authorityOf(plan)}, ${madeAt.toISOString()}. ${describePlan(plan)}`,
+    ),
     ...notes.map((text) => renderParagraph(text)),
     ...(schedule.kind === 'no-schedule'
       ? []

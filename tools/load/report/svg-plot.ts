@@ -3,6 +3,8 @@ import { escapeHtml } from '#rendering/escape-html.js';
 export interface PlotLine {
   readonly name: string;
   readonly points: readonly (readonly [x: number, y: number])[];
+  /** The points again, in pieces that are not joined. */
+  readonly parts?: readonly PlotLine['points'][];
 }
 
 export interface Plot {
@@ -55,13 +57,15 @@ export function renderPlot(plot: Plot): string {
     ...grid,
     `<text x="${width / 2}" y="${height - 6}" text-anchor="middle">${escapeHtml(xLabel)}</text>`,
     `<text transform="translate(14 ${height / 2}) rotate(-90)" text-anchor="middle">${escapeHtml(yLabel)}</text>`,
-    ...lines.map(({ points: all }, index) => {
-      const drawn = all.filter(([, y]) => yScale === 'linear' || y > 0);
-      return renderLine(
-        drawn.map(([x, y]) => `${toX(x).toFixed(1)},${toY(y).toFixed(1)}`),
-        colourOf(index),
-      );
-    }),
+    ...lines.flatMap(({ points: all, parts = [all] }, index) =>
+      parts.map((part) => {
+        const drawn = part.filter(([, y]) => yScale === 'linear' || y > 0);
+        return renderLine(
+          drawn.map(([x, y]) => `${toX(x).toFixed(1)},${toY(y).toFixed(1)}`),
+          colourOf(index),
+        );
+      }),
+    ),
     '</svg>',
     renderLegend(lines),
     '</figure>',

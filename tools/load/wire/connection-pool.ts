@@ -1,3 +1,4 @@
+import type { ConnectionOptions } from 'node:tls';
 import { clientAddress } from '../load-plan.js';
 import { LoadConnection, type ConnectionEnd, type ConnectionEvents } from './load-connection.js';
 import type { ResponseHead, ResponseReader } from './response-reader.js';
@@ -12,7 +13,10 @@ export interface PoolPlan {
   readonly limits: readonly number[];
   readonly timeoutMs: number;
   readonly sharesAddress?: boolean;
+  readonly tls?: ConnectionOptions | undefined;
   readonly newReader: () => ResponseReader;
+  /** False for a request that could have its effect twice. By default, every request may be sent again. */
+  readonly mayResend?: (request: TimedRequest) => boolean;
 }
 
 export interface PoolEvents {
@@ -127,7 +131,7 @@ export class ConnectionPool {
   }
 
   private open(number: number, client: Client): LoadConnection {
-    const { host, ports, sharesAddress, timeoutMs, newReader } = this.plan;
+    const { host, ports, sharesAddress, timeoutMs, tls, newReader } = this.plan;
     const port = ports[number % ports.length] ?? 0;
     const localAddress =
       this.clients.length > 1 && !sharesAddress ? { localAddress: clientAddress(number) } : {};
@@ -148,7 +152,7 @@ export class ConnectionPool {
       },
       onEnd: (_, end) => this.onEnd(connection, end),
     };
-    const connection = new LoadConnection({ host, port, ...localAddress }, number, events, newReader());
+    const connection = new LoadConnection({ host, port, tls, ...localAddress }, number, events, newReader());
     this.connections.add(connection);
     return connection;
   }
@@ -187,7 +191,8 @@ export class ConnectionPool {
     const first = this.firsts.get(connection);
     this.firsts.delete(connection);
     if (this.closing) return;
-    if (request !== undefined && isStale && !request.isRetry) this.retry(client, request);
+    if (request !== undefined && isStale && !request.isRetry && this.plan.mayResend?.(request) !== false)
+      this.retry(client, request);
     else if (request !== undefined) this.events.onLoss(request, kind);
     else if (first !== undefined) this.events.onLoss(first, kind);
     else if (kind === 'connect') this.loseFirstWaiting(client);
@@ -195,9 +200,8 @@ export class ConnectionPool {
   }
 
   /**
-   * RFC 9112, section 9.3.1: a server may close an idle connection while a request is in flight. All requests
-   * are idempotent: GET has no effect, and an order has its idempotency key. Each one is retried once, on a
-   * connection that was not idle.
+   * RFC 9112, section 9.3.1: a server may close an idle connection while a request is in flight. An idempotent
+   * request, such as a GET or an order with its idempotency key, is retried once, on a connection that was not idle.
    */
   private retry(client: Client, request: TimedRequest): void {
     request.isRetry = true;

@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import type { ResponseHead, ResponseReader } from './response-reader.js';
 import type { LossKind, TimedRequest } from './timed-request.js';
 
@@ -21,6 +22,7 @@ interface Endpoint {
   readonly host: string;
   readonly port: number;
   readonly localAddress?: string;
+  readonly tls?: ConnectionOptions | undefined;
 }
 
 /** Shared read buffer: each connection processes its data before the next one reads. */
@@ -35,7 +37,7 @@ export class LoadConnection<Request = TimedRequest> {
   private kind: LossKind | undefined;
 
   constructor(
-    endpoint: Endpoint,
+    { tls, ...endpoint }: Endpoint,
     /** Local address of the connection. */
     readonly client: number,
     private readonly events: ConnectionEvents<Request>,
@@ -48,8 +50,9 @@ export class LoadConnection<Request = TimedRequest> {
         return true;
       },
     };
-    this.socket = connect({ ...endpoint, noDelay: true, onread });
-    this.socket.on('connect', () => {
+    const options = { ...endpoint, noDelay: true, onread };
+    this.socket = tls === undefined ? connect(options) : connectTls({ ...options, ...tls }).setNoDelay();
+    this.socket.on(tls === undefined ? 'connect' : 'secureConnect', () => {
       this.isOpen = true;
       events.onOpen(this);
     });
@@ -61,6 +64,7 @@ export class LoadConnection<Request = TimedRequest> {
 
   send(request: Request, bytes: string): void {
     this.request = request;
+    this.reader.expectsNoBody = bytes.startsWith('HEAD ');
     this.socket.write(bytes, 'latin1');
   }
 

@@ -1,4 +1,12 @@
-import { authorityOf, forwardedAddress, type RequestKind } from '../load-plan.js';
+import {
+  authorityOf,
+  chosen,
+  forwardedAddress,
+  isSafeMethod,
+  type LoadPlan,
+  type RecordedRequest,
+  type RequestKind,
+} from '../load-plan.js';
 import type { RetryPolicy } from '../retry-policy.js';
 import type { TimedRequest } from './timed-request.js';
 
@@ -6,6 +14,7 @@ interface Target {
   readonly host: string;
   readonly port: number;
   readonly hostName?: string;
+  readonly tls?: LoadPlan['tls'];
   readonly otherPorts?: readonly number[];
   readonly kinds: readonly RequestKind[];
   readonly clients: number;
@@ -43,13 +52,17 @@ export class RequestWriter {
 
   /** Must be written as latin1. */
   render({ kind, client, choice, number, earlier }: TimedRequest): string {
+    const { hostLines, clientLines } = this;
+    const hostLine = hostLines[client % hostLines.length] ?? '';
+    const line = clientLines[client] ?? '';
+    const ofKind = this.target.kinds[kind];
+    const recorded = ofKind?.recorded && chosen(ofKind.recorded, choice);
+    if (ofKind && recorded) return renderRecorded(ofKind, recorded, `${hostLine}${line}User-Agent: tristate`);
     const heads = this.heads[kind] ?? [];
-    const order = this.target.kinds[kind]?.pathOrder;
+    const order = ofKind?.pathOrder;
     const turn = order === 'by-client' ? client : number;
     const requestLine = (order === undefined ? chosen(heads, choice) : heads[turn % heads.length]) ?? '';
-    const { hostLines, clientLines } = this;
-    const head = requestLine + (hostLines[client % hostLines.length] ?? '');
-    const line = clientLines[client] ?? '';
+    const head = requestLine + hostLine;
     const payloads = this.payloads[kind];
     if (payloads === undefined || payloads.length === 0) return `${head}${line}\r\n`;
     const { keyPrefix, retry } = this.target;
@@ -81,6 +94,17 @@ function linesOfClient({ clients, clientHeaders = [] }: Target, client: number):
   return `${own}X-Forwarded-For: ${forwardedAddress(client)}\r\n`;
 }
 
-function chosen<T>(all: readonly T[], choice: number): T | undefined {
-  return all[Math.floor(choice * all.length)];
+/** The request's own headers replace the `defaults` of the same name. */
+function renderRecorded(
+  { method, headers: common = [] }: RequestKind,
+  { path, headers = [], body = '' }: RecordedRequest,
+  defaults: string,
+): string {
+  const own = [...common, ...headers];
+  const nameOf = (line: string): string => line.slice(0, line.indexOf(':')).toLowerCase();
+  const names = ['', ...own.map(nameOf)];
+  const added = defaults.split('\r\n').filter((line) => !names.includes(nameOf(line)));
+  const length = body === '' && isSafeMethod(method) ? [] : [`Content-Length: ${Buffer.byteLength(body)}`];
+  const bytes = Buffer.from(body, 'utf8').toString('latin1');
+  return [`${method} ${path} HTTP/1.1`, ...added, ...own, ...length, '', bytes].join('\r\n');
 }

@@ -21,6 +21,8 @@ const sessionField = /\nx-session: *(\S+)/i;
 export class ResponseReader {
   /** A part of the response has arrived. If the connection ends now, the server may have executed the request. */
   hasBegun = false;
+  /** The request is a HEAD, whose response has no body, whatever its fields say. */
+  expectsNoBody = false;
   private head: ResponseHead | undefined;
   /** Infinity for a body that ends with the connection. */
   private bodyLeft = 0;
@@ -74,7 +76,8 @@ export class ResponseReader {
     const session = orderId !== undefined && head.status === 201 ? sessionField.exec(text)?.[1] : undefined;
     this.head =
       orderId === undefined ? head : { ...head, orderId, ...(session !== undefined && { session }) };
-    if (framing === 'chunked') this.chunks = new ChunkedBody();
+    if (this.expectsNoBody) this.bodyLeft = 0;
+    else if (framing === 'chunked') this.chunks = new ChunkedBody();
     else this.bodyLeft = framing === 'until-close' ? Infinity : framing;
   }
 

@@ -66,7 +66,7 @@ export function loadInCluster(
 
 function planForPods(asked: LoadPlan, shopUrl: string, pods: number): LoadPlan {
   // These describe the way from this machine to the shop.
-  const { otherPorts: _ports, isTrustedProxy: _trust, ...plan } = asked;
+  const { otherPorts: _ports, isTrustedProxy: _trust, tls: _tls, ...plan } = asked;
   const { host, port } = requireTarget(shopUrl, true);
   return { ...plan, host, hostName: host, port, sharesAddress: true, workers: pods, pods };
 }

@@ -1,52 +1,41 @@
-/** Whole comparisons of about a minute each. COMPARISONS=10 repeats them, and then nine of ten must find the cure. */
+/** Whole comparisons of one to three minutes each. With COMPARISONS=5, four of five must be right. None may be wrong. */
 import { spawn } from 'node:child_process';
-import { describe, expect, jest, test } from '@jest/globals';
-import { compare, OwnServer } from '../own-servers-for-test.js';
+import { expect, test } from '@jest/globals';
+import { compare } from '../own-servers-for-test.js';
+import { cases } from './own-server-cases.js';
 
-/** The servers only sleep, so that comparisons on separate servers can run side by side. */
+/** Most servers only sleep, so that comparisons on separate servers can run side by side. */
 const sideBySide = Number(process.env['SIDE_BY_SIDE'] ?? 1);
 const count = Number(process.env['COMPARISONS'] ?? 1);
-jest.setTimeout(count * 240_000);
 
-async function winnersOf(workMs: number[], isBusy: boolean): Promise<string[][]> {
-  const loop = isBusy ? spawn(process.execPath, ['-e', 'for (;;);']) : undefined;
-  const all = [];
-  try {
-    while (all.length < count) {
-      const runs = Array.from({ length: Math.min(sideBySide, count - all.length) }, () =>
-        compare(workMs.map((ms) => new OwnServer(ms))),
-      );
-      all.push(...(await Promise.all(runs)).map(({ result }) => result));
-    }
-  } finally {
-    loop?.kill();
-  }
-  const verdicts = all.map(({ winners, doubts }) =>
-    [...winners, ...doubts.map(({ code }) => `? ${code}`)].join(),
-  );
-  process.stderr.write(`${JSON.stringify({ workMs, isBusy, verdicts })}\n`);
-  return all.map(({ winners }) => winners);
-}
-
-describe.each([false, true])('beside a busy loop: %s', (isBusy) => {
-  test('equal servers have no winner', async () => {
-    expect((await winnersOf([10, 10, 10], isBusy)).flat()).toEqual([]);
-  });
-
-  test('with a slow server, only its cures win', async () => {
-    const all = await winnersOf([10, 10, 40], isBusy);
-    expect(['weighted', 'least-conn', 'random-two', 'least-time']).toEqual(
-      expect.arrayContaining(all.flat()),
+test.each(Object.keys(cases))(
+  '%s',
+  async (name) => {
+    const { servers, options, right, busyLoops = 0 } = cases[name];
+    // A loop also ends by itself, in case this process is killed.
+    const spin = 'const parent = process.ppid; for (;;) process.kill(parent, 0);';
+    const loops = Array.from({ length: busyLoops }, () =>
+      spawn(process.execPath, ['-e', spin], { stdio: 'ignore' }),
     );
-    const minFound = isBusy || count === 1 ? 0 : 0.9 * count;
-    expect(all.filter(({ length }) => length > 0).length).toBeGreaterThanOrEqual(minFound);
-  });
-});
-
-test('equal servers have no winner if one of them is cold until the second round', async () => {
-  const cold = new OwnServer(40);
-  const { result } = await compare([new OwnServer(10), cold], [], (text) => {
-    if (text.includes('round 2')) cold.workMs = 10;
-  });
-  expect(result.winners).toEqual([]);
-});
+    const results = [];
+    try {
+      while (results.length < count) {
+        const runs = Array.from({ length: Math.min(sideBySide, count - results.length) }, (_, index) =>
+          compare(servers(), [...options, '--seed', String(results.length + index + 1)]),
+        );
+        results.push(...(await Promise.all(runs)).map(({ result }) => result));
+      }
+    } finally {
+      for (const loop of loops) loop.kill();
+    }
+    const answers = results.map(({ outcome, winners }) => winners[0] ?? outcome);
+    const seconds = results.map(({ tookSeconds }) => Math.round(tookSeconds));
+    process.stderr.write(`${JSON.stringify({ name, answers, seconds })}\n`);
+    expect([...right, 'unknown']).toEqual(expect.arrayContaining(answers));
+    expect(results.flatMap(({ doubts }) => doubts.filter(({ server }) => server))).toEqual([]);
+    expect(answers.filter((answer) => right.includes(answer)).length).toBeGreaterThanOrEqual(
+      Math.floor(0.8 * count),
+    );
+  },
+  count * 300_000,
+);

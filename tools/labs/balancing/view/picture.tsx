@@ -36,15 +36,14 @@ export function BalancingPicture(props: PictureProps) {
   if (results.length === 0) return <p class="muted">{steps === 0 ? t.empty : t.measured(steps - 1)}</p>;
   return (
     <>
-      {results.map(({ scenario, rows, missedSchedules }) => {
+      {results.map(({ scenario, rows, winners }) => {
         const max = Math.max(...rows.map(({ p99Ms }) => p99Ms));
-        const best = missedSchedules > 0 ? undefined : Math.min(...rows.map(({ p99Ms }) => p99Ms));
         return (
           <section key={scenario}>
             {results.length > 1 && <h2>{balancingTexts().choices?.['scenario']?.[scenario]}</h2>}
             <div class="acts small">
               {rows.map((row) => (
-                <Strategy key={row.strategy} row={row} max={max} isBest={row.p99Ms === best} />
+                <Strategy key={row.strategy} row={row} max={max} isBest={row.strategy === winners[0]} />
               ))}
             </div>
           </section>

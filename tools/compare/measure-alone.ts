@@ -1,0 +1,162 @@
+/** Measures each server alone, and derives the weights and the rate of a comparison. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { OwnServer } from './nginx/candidate.js';
+import { sum } from './rule/figures.js';
+import type { NginxBlock } from './test-bed.js';
+
+export interface AloneResult extends OwnServer {
+  /** Mean latency of one request at a time. */
+  readonly latencyMs: number;
+  /** Responses per second. */
+  readonly capacity: number;
+  /** True if the search ended before the server was full, so the capacity is only a lower bound. */
+  readonly isAtCeiling: boolean;
+  /** Present if the server gave no correct response at all. */
+  readonly error?: string;
+}
+
+/** Sends a closed loop to one server. */
+export type Probe = (server: OwnServer, connections: number, durationMs: number) => Promise<NginxBlock>;
+
+export interface SearchLimits {
+  /** No probe sends more requests per second. */
+  readonly ceiling: number;
+  /** On the clock of `performance.now()`. After this time, no server gets more connections. */
+  readonly untilMs: number;
+}
+
+/** Without a rate from the user, nothing sends more requests per second. */
+export const ceilingRate = 2_000;
+const maxProbeConnections = 1_024;
+const connectionFactor = 4;
+/** A step that gains less than this factor has mostly lengthened the queue. */
+const minGain = 2;
+const maxOverloadShare = 0.05;
+/** A server is broken only if it fails for this long. A stall, a burst of errors or a quick restart is over by then. */
+const patienceMs = 5_000;
+/** A probe with errors is repeated after this time, so that one burst does not spoil both probes. */
+const burstMs = 2_000;
+/** Servers whose speeds differ by less than this factor get equal weights. */
+const minWeightRatio = 1.4;
+const maxWeight = 100;
+/** Above this share of the sum of the capacities, queues grow under every strategy. */
+const maxUtilization = 0.75;
+/** A capacity is an estimate, so the weakest server must get somewhat more before it surely has a queue. */
+const overfill = 1.2;
+
+/** Returns the first block with a correct response, or else a description of the failure. */
+export async function awaitResponse(
+  server: OwnServer,
+  probe: Probe,
+  durationMs: number,
+): Promise<NginxBlock | string> {
+  const untilMs = performance.now() + patienceMs;
+  for (let attempt = 1; ; attempt++) {
+    const block = await probe(server, 1, durationMs);
+    if (block.errors < block.requests) return block;
+    if (attempt > 1 && performance.now() > untilMs) {
+      const reason = block.complaints[0]?.reason;
+      const error = block.total.commonestError ?? 'no response';
+      return reason === undefined ? error : `${error}; nginx says: ${reason}`;
+    }
+    await delay(durationMs);
+  }
+}
+
+/** The servers take turns, so that a stall of one server is over before its probe is repeated. */
+export async function measureAlone(
+  servers: readonly OwnServer[],
+  probe: Probe,
+  limits: SearchLimits,
+): Promise<AloneResult[]> {
+  const durationMs = Math.max(150, Math.min(400, 1_200 / servers.length));
+  const searches = servers.map((server) => searchCapacity(server, probe, durationMs, limits));
+  const results = new Map<number, AloneResult>();
+  while (results.size < servers.length)
+    for (const [index, search] of searches.entries()) {
+      const step = results.has(index) ? undefined : await search.next();
+      if (step?.done === true) results.set(index, step.value);
+    }
+  return [...results].sort(([one], [other]) => one - other).map(([, result]) => result);
+}
+
+/** Adds connections until the server twice gains no more or rejects requests. Yields after each probe. */
+async function* searchCapacity(
+  server: OwnServer,
+  probe: Probe,
+  minDurationMs: number,
+  { ceiling, untilMs }: SearchLimits,
+): AsyncGenerator<undefined, AloneResult> {
+  const light: NginxBlock[] = [];
+  // The first probe also warms the server up.
+  while (light.length < 2) {
+    const block = await awaitResponse(server, probe, minDurationMs);
+    if (typeof block === 'string')
+      return { ...server, latencyMs: 0, capacity: 0, isAtCeiling: false, error: block };
+    light.push(block);
+    yield;
+  }
+  const latencyMs = Math.min(...light.map(({ total }) => total.meanMs));
+  const durationMs = Math.max(minDurationMs, 2.5 * latencyMs);
+  let capacity = Math.min(...light.map((block) => rateOf(block, 1)));
+  let connections = light.every(isRejecting) ? 1 : connectionFactor;
+  while (capacity < ceiling && connections <= maxProbeConnections && performance.now() < untilMs) {
+    const hasGained = (block: NginxBlock): boolean =>
+      !isRejecting(block) && rateOf(block, connections) >= minGain * capacity;
+    const blocks = [await probe(server, connections, durationMs)];
+    const repeatAtMs = performance.now() + (blocks.some(isRejecting) ? burstMs : 0);
+    yield;
+    if (!blocks.some(hasGained)) {
+      await delay(Math.max(0, repeatAtMs - performance.now()));
+      blocks.push(await probe(server, connections, durationMs));
+      yield;
+    }
+    const isFull = !blocks.some(hasGained);
+    capacity = Math.max(capacity, ...blocks.map((block) => rateOf(block, connections)));
+    if (isFull && capacity < ceiling) return { ...server, latencyMs, capacity, isAtCeiling: false };
+    connections *= connectionFactor;
+  }
+  return { ...server, latencyMs, capacity: Math.min(capacity, ceiling), isAtCeiling: true };
+}
+
+export function isRejecting({ total }: NginxBlock): boolean {
+  return total.overloadCount > maxOverloadShare * total.count;
+}
+
+/** By Little's law, which also holds if the responses take as long as the probe. */
+function rateOf(block: NginxBlock, connections: number): number {
+  const { total, seconds } = block;
+  if (isRejecting(block))
+    return Math.max(1, (total.count - total.overloadCount) / (seconds + total.meanMs / 1_000));
+  // The first request of each connection has met an empty server.
+  const { latenciesMs } = total;
+  const later = latenciesMs.slice(latenciesMs.length > connections ? connections : 0);
+  return later.length === 0 ? total.count / seconds : (1_000 * connections * later.length) / sum(later);
+}
+
+/** Returns small whole numbers in proportion to the capacities. Among servers at the ceiling, the latency decides. */
+export function proposeWeights(servers: readonly AloneResult[]): number[] {
+  // The added millisecond keeps the noise of very fast servers out of the weights.
+  const slowestMs = Math.max(
+    ...servers.map(({ isAtCeiling, latencyMs }) => (isAtCeiling ? latencyMs + 1 : 0)),
+  );
+  const speeds = servers.map(({ capacity, isAtCeiling, latencyMs }) =>
+    isAtCeiling ? (capacity * slowestMs) / (latencyMs + 1) : capacity,
+  );
+  const ratios = speeds.map((speed) => speed / Math.min(...speeds));
+  if (Math.max(...ratios) < minWeightRatio) return ratios.map(() => 1);
+  const unit = Math.max(...ratios) < 3 ? 3 : 1;
+  const weights = ratios.map((ratio) => Math.min(maxWeight, Math.round(unit * ratio)));
+  return weights.every((weight) => weight % unit === 0) ? weights.map((weight) => weight / unit) : weights;
+}
+
+/** Returns a rate at which round-robin overfills the weakest server, and at which all servers together have room. */
+export function proposeRate(servers: readonly AloneResult[]): number {
+  const capacities = servers.map(({ capacity }) => capacity);
+
+  const fillsWeakest = servers.length * Math.min(...capacities);
+  return Math.max(
+    1,
+    Math.round(Math.min(ceilingRate, maxUtilization * sum(capacities), overfill * fillsWeakest)),
+  );
+}

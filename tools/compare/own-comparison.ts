@@ -1,0 +1,288 @@
+/** Compares nginx configurations on servers that the user runs. */
+import type { Arrivals, RequestKind } from '#load/load-plan.js';
+import type { Cleanup } from '#shop-access/cleanup.js';
+import {
+  awaitResponse,
+  ceilingRate,
+  isRejecting,
+  measureAlone,
+  proposeRate,
+  proposeWeights,
+  type AloneResult,
+  type Probe,
+} from './measure-alone.js';
+import {
+  canDerive,
+  deriveCandidate,
+  ownStrategies,
+  type Candidate,
+  type OwnServer,
+  type OwnStrategy,
+} from './nginx/candidate.js';
+import { needsClients } from './nginx/harness.js';
+import { percentileOf, type FigureName } from './rule/figures.js';
+import type { Judgement, Round } from './rule/judge.js';
+import { race, type Race, type Turn } from './rule/race.js';
+import { retriedError, Tally } from './send-block.js';
+import { maxConnections, TestBed, type NginxBlock } from './test-bed.js';
+
+export interface OwnOptions {
+  readonly servers: readonly OwnServer[];
+  /** The user's candidates, the baseline first. */
+  readonly own: readonly Candidate[];
+  /** The built-in candidates differ from this configuration only in their balancing. */
+  readonly base: Candidate;
+  /** By default, the strategies that the measurements suggest. */
+  readonly strategies?: readonly OwnStrategy[] | undefined;
+  readonly kinds: readonly RequestKind[];
+  readonly nginxVersion: string;
+  readonly by: FigureName;
+  readonly timeoutMs: number;
+  readonly budgetMs: number;
+  readonly seed: number;
+  readonly arrivals?: Arrivals | undefined;
+  /** Measured or derived, unless the user gives them. */
+  readonly rate?: number | undefined;
+  readonly weights?: readonly number[] | undefined;
+  readonly rounds?: number | undefined;
+  readonly seconds?: number | undefined;
+  readonly warmUpMs?: number | undefined;
+}
+
+export interface Measurements {
+  readonly beganAtMs: number;
+  readonly alone: readonly AloneResult[];
+  readonly weights: readonly number[];
+  readonly rate: number;
+  /** Present if the search has lowered the rate that the capacities suggested. */
+  readonly lowered?: { readonly from: number; readonly cause: 'servers' | 'load-tester' } | undefined;
+  readonly warmUpMs: number;
+  /** Present if the servers answer a repeated request faster: the time that their caches need under a candidate. */
+  readonly cacheWarmUpMs?: number | undefined;
+  readonly candidates: readonly Candidate[];
+  /** Absent if a server fails alone. */
+  readonly race?: Race<NginxBlock>;
+  readonly died?: { readonly server: string; readonly error: string } | undefined;
+}
+
+/** A server alone gets at most this share of the user's rate, so that jitter does not trip a limit at that rate. */
+const aloneShare = 0.9;
+const maxBackOffs = 3;
+const minRequestsPerBlock = 30;
+/** With more late requests, the load is no longer the load of the schedule. */
+export const maxLateShare = 0.25;
+const retriedStatuses = [500, 502, 503, 504];
+
+export class OwnComparison {
+  private readonly beganAtMs = performance.now();
+  private readonly bed: TestBed;
+  /** A candidate keeps its text from its first block on. */
+  private readonly candidates = new Map<string, Candidate>();
+  private alone: readonly AloneResult[] = [];
+  private weights: readonly number[];
+  private cacheWarmUpMs: number | undefined;
+  private died: Measurements['died'];
+  /** Counts the loads outside the rounds, so that each has requests of its own. */
+  private loads = 0;
+
+  constructor(
+    private readonly options: OwnOptions,
+    cleanup: Cleanup,
+    private readonly report: (text: string) => void,
+  ) {
+    this.bed = new TestBed({ ...options, hasClients: options.own.some(needsClients) }, cleanup);
+    this.weights = options.servers.map(() => 1);
+  }
+
+  async measure(): Promise<Measurements> {
+    const { servers, own, budgetMs, rate: givenRate, by, seed, rounds, seconds } = this.options;
+    const { beganAtMs } = this;
+    // A mistake in a candidate shows before any server gets a request.
+    for (const candidate of own) await this.sendAt(candidate, 1, 0);
+    this.report('measuring each server alone');
+    const alone = await measureAlone(servers, this.probe, {
+      ceiling: this.ceiling,
+      untilMs: beganAtMs + budgetMs / 5,
+    });
+    this.alone = alone;
+    if (alone.some(({ error }) => error !== undefined))
+      return { beganAtMs, alone, weights: this.weights, rate: givenRate ?? 0, warmUpMs: 0, candidates: [] };
+    this.weights = this.options.weights ?? proposeWeights(alone);
+    const { rate, lowered } =
+      givenRate === undefined ? await this.findRate() : { rate: givenRate, lowered: undefined };
+    this.cacheWarmUpMs = await this.findCaches(rate);
+    const slowestMs = Math.max(...alone.map(({ latencyMs }) => latencyMs));
+    const warmUpMs =
+      this.options.warmUpMs ??
+      Math.max(100, 1.5 * slowestMs, Math.min(this.cacheWarmUpMs ?? 0, budgetMs / 30));
+    const firstSeconds = Math.max(
+      1,
+      Math.min(budgetMs / 60_000, minRequestsPerBlock / rate),
+      (2 * slowestMs) / 1_000,
+    );
+    const track = {
+      names: () => this.suggest(),
+      measure: (name: string, turn: Turn) => this.measureBlock(name, turn, rate, warmUpMs),
+      goesOn: (all: readonly Round<NginxBlock>[], judgement: Judgement) => this.afterRound(all, judgement),
+      elapsedMs: () => performance.now() - beganAtMs,
+    };
+    this.report(`comparing ${this.suggest().join(', ')} at ${rate} requests/s`);
+    const raced = await race(track, { by, seed, budgetMs, firstSeconds, rounds, seconds });
+    const { weights, cacheWarmUpMs, died } = this;
+    const candidates = [...this.candidates.values()];
+    return {
+      beganAtMs,
+      alone,
+      weights,
+      rate,
+      lowered,
+      warmUpMs,
+      cacheWarmUpMs,
+      candidates,
+      race: raced,
+      died,
+    };
+  }
+
+  private get ceiling(): number {
+    return this.options.rate === undefined ? ceilingRate : aloneShare * this.options.rate;
+  }
+
+  /** Returns the names of the candidates, the baseline first. */
+  private suggest(): string[] {
+    const { own, base, strategies, nginxVersion } = this.options;
+    const hasWeights = new Set(this.weights).size > 1;
+    const retriable = [retriedError, ...retriedStatuses.map((status) => `status ${status}`)];
+    const hasFailures = retriable.some((error) => this.bed.seenErrors.has(error));
+    const isSuggested = (name: OwnStrategy): boolean => {
+      if (name.startsWith('weighted')) return hasWeights;
+      if (name.endsWith('retry')) return hasFailures;
+      return name !== 'hash-uri' || this.cacheWarmUpMs !== undefined;
+    };
+    const chosen =
+      strategies ?? ownStrategies.filter((name) => isSuggested(name) && canDerive(name, base, nginxVersion));
+    const all = [...own, ...chosen.map((name) => this.derive(name))];
+    for (const candidate of all)
+      if (!this.candidates.has(candidate.name)) this.candidates.set(candidate.name, candidate);
+    return all.map(({ name }) => name);
+  }
+
+  private derive(name: OwnStrategy, servers = this.options.servers): Candidate {
+    // nginx's own 502 looks like a 502 of the server, and a retry for it does no harm.
+    const retried = retriedStatuses.filter(
+      (status) => status === 503 || this.bed.seenErrors.has(`status ${status}`),
+    );
+    return deriveCandidate(name, this.options.base, { servers, weights: this.weights, retried });
+  }
+
+  private readonly probe: Probe = (server, connections, durationMs) => {
+    const candidate = this.derive('round-robin', [server]);
+    // The server gets requests even if the user's block has it as a backup, or limits its connections.
+    const upstream = candidate.upstream.map((one) =>
+      one.words[0] === 'server' ? { words: one.words.slice(0, 2) } : one,
+    );
+    const loop = { kind: 'closed', connections, maxRate: this.ceiling } as const;
+    return this.bed.send(
+      { ...candidate, upstream },
+      { loop, durationMs, warmUpMs: 0, seed: this.nextSeed() },
+    );
+  };
+
+  private nextSeed(): number {
+    return this.options.seed - ++this.loads;
+  }
+
+  private sendAt(
+    candidate: Candidate,
+    rate: number,
+    durationMs: number,
+    seed = this.nextSeed(),
+    warmUpMs = 0,
+  ): Promise<NginxBlock> {
+    const { arrivals } = this.options;
+    const loop = {
+      kind: 'open',
+      shape: { kind: 'constant', rate },
+      arrivals,
+      connections: maxConnections,
+    } as const;
+    return this.bed.send(candidate, { loop, durationMs, warmUpMs, seed });
+  }
+
+  /** Lowers the proposed rate until the servers keep up. Servers on one machine can do less than the sum of their capacities. */
+  private async findRate(): Promise<Pick<Measurements, 'rate' | 'lowered'>> {
+    const from = proposeRate(this.alone);
+    const usualMs = Math.max(...this.alone.map(({ latencyMs }) => latencyMs));
+    let found: Pick<Measurements, 'rate' | 'lowered'> = { rate: from };
+    const findLimit = async (): Promise<'servers' | 'load-tester' | undefined> => {
+      this.report(`trying ${found.rate} requests/s`);
+      // This candidate never takes a server out, so its errors are the servers' own.
+      const block = await this.sendAt(
+        this.derive('least-conn-retry'),
+        found.rate,
+        1_000,
+        undefined,
+        200 + usualMs,
+      );
+      if (block.late > maxLateShare * block.requests) return 'load-tester';
+      return isRejecting(block) || percentileOf([block], 0.5) > 3 * usualMs + 30 ? 'servers' : undefined;
+    };
+    for (let backOffs = 0; backOffs < maxBackOffs; backOffs++) {
+      // One stall can spoil a trial, and at a lower rate the choice may not matter.
+      const cause = (await findLimit()) && (await findLimit());
+      if (cause === undefined) break;
+      found = { rate: Math.ceil(0.6 * found.rate), lowered: { from, cause } };
+    }
+    return found;
+  }
+
+  /** Sends a few requests twice, to the same servers. If that is faster, returns the time in which each address comes twice. */
+  private async findCaches(rate: number): Promise<number | undefined> {
+    const addresses = new Set(
+      this.options.kinds.flatMap(({ recorded = [] }) => recorded.map(({ path }) => path)),
+    ).size;
+    if (addresses < 2 * this.options.servers.length) return undefined;
+    this.report('looking for caches');
+    const gentleRate = Math.min(rate / 2, 100);
+    const durationMs = (1_000 * Math.max(6, Math.min(30, addresses / 4, gentleRate))) / gentleRate;
+    let [faster, same] = [0, 0];
+    while (faster < 2 && same < 2) {
+      const seed = this.nextSeed();
+      const send = async (): Promise<number> =>
+        (await this.sendAt(this.derive('round-robin'), gentleRate, durationMs, seed)).total.meanMs;
+      const [firstMs, secondMs] = [await send(), await send()];
+      if (secondMs + 1 < 0.75 * firstMs) faster += 1;
+      else same += 1;
+    }
+    return faster < 2 ? undefined : (2_000 * addresses) / rate;
+  }
+
+  private async measureBlock(
+    name: string,
+    { round, seconds }: Turn,
+    rate: number,
+    warmUpMs: number,
+  ): Promise<NginxBlock> {
+    const candidate = this.candidates.get(name) ?? this.options.base;
+    const block = await this.sendAt(candidate, rate, 1_000 * seconds, this.options.seed + round, warmUpMs);
+    // A server may still work on the requests that were given up. Its next response shows that its queue is gone.
+    if (block.total.errors.has('timeout') || block.total.errors.has('status 504'))
+      for (const server of this.options.servers) await awaitResponse(server, this.probe, 50);
+    return block;
+  }
+
+  /** Returns false if a server has stopped. nginx would hide that, by sending its requests to the other servers. */
+  private async afterRound(rounds: readonly Round<NginxBlock>[], { leader }: Judgement): Promise<boolean> {
+    const blocks = [...(rounds.at(-1)?.values() ?? [])];
+    this.report(
+      `round ${rounds.length}: ${leader === undefined ? 'no candidate is ahead' : `${leader} is ahead`}`,
+    );
+    for (const server of this.options.servers) {
+      const { count, overloadCount } = Tally.of(blocks.map(({ servers }) => servers.get(server.address)));
+      if (count === 0 || overloadCount < count) continue;
+      const error = await awaitResponse(server, this.probe, 50);
+      if (typeof error === 'string') this.died ??= { server: server.name, error };
+    }
+    return this.died === undefined;
+  }
+}

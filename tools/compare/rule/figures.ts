@@ -1,0 +1,164 @@
+/** The three figures of a candidate, and the interval of the difference between two candidates. */
+import { criticalValue } from './student.js';
+
+/** In the order in which they decide, unless the user puts another figure first. */
+export const figureNames = ['errors', 'mean', 'p99'] as const;
+export type FigureName = (typeof figureNames)[number];
+/** `errors` is a share of the requests. The latencies are in milliseconds. */
+export type Figures = Readonly<Record<FigureName, number>>;
+
+/** One measurement of one candidate. */
+export interface Block {
+  readonly requests: number;
+  readonly errors: number;
+  /** Ascending. They include timeouts, but no quick failures, so that a server that rejects fast does not look fast. */
+  readonly latenciesMs: Float64Array;
+  readonly sumMs: number;
+}
+
+/** How much lower a figure is under a candidate than under its rival. */
+export interface Gain {
+  readonly rival: number;
+  readonly candidate: number;
+  /** The interval of `rival - candidate`. An end is infinite if the blocks cannot bound it. */
+  readonly low: number;
+  readonly high: number;
+}
+
+const tailShare = 0.01;
+/** A normal variable exceeds this many standard deviations once in 5,000 times. */
+const knownCritical = 3.5;
+/** The search for a percentile covers these latencies, and ends within 0.1 % of the result. */
+const search = { minMs: 0.01, maxMs: 200_000, steps: 14 } as const;
+
+export function toBlock(latenciesMs: readonly number[], requests: number, errors: number): Block {
+  return { requests, errors, latenciesMs: Float64Array.from(latenciesMs).sort(), sumMs: sum(latenciesMs) };
+}
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+const totalOf = (blocks: readonly Block[], pick: (block: Block) => number): number =>
+  blocks.reduce((total, block) => total + pick(block), 0);
+const timedOf = ({ latenciesMs }: Block): number => latenciesMs.length;
+
+/** The figures of all requests together. The p99 of a single block would miss a stall that comes every few blocks. */
+export function figuresOf(blocks: readonly Block[]): Figures {
+  const requests = totalOf(blocks, (block) => block.requests);
+  return {
+    errors: totalOf(blocks, (block) => block.errors) / Math.max(1, requests),
+    mean: totalOf(blocks, (block) => block.sumMs) / Math.max(1, totalOf(blocks, timedOf)),
+    p99: percentileOf(blocks, tailShare),
+  };
+}
+
+/** Returns the latency that only the share `slower` of the requests exceeds. */
+export function percentileOf(blocks: readonly Block[], slower: number): number {
+  const allowed = slower * totalOf(blocks, timedOf);
+  if (allowed === 0) return 0;
+  return findLatency((limitMs) => totalOf(blocks, (block) => countAbove(block, limitMs)) <= allowed);
+}
+
+/**
+ * Compares the blocks of the same rounds. The round is the unit of the statistics, because the requests of a block
+ * share their queues and stalls, and are not independent.
+ *
+ * @param risk the probability that the true gain lies beyond one given end of its interval
+ */
+export function gainsOf(
+  rival: readonly Block[],
+  candidate: readonly Block[],
+  risk: number,
+): Record<FigureName, Gain> {
+  const critical = criticalValue(rival.length - 1, risk);
+  const [before, after] = [figuresOf(rival), figuresOf(candidate)];
+  const gain = (name: FigureName, below: number, above = below): Gain => {
+    const difference = before[name] - after[name];
+    const [low, high] =
+      critical === Infinity ? [-Infinity, Infinity] : [difference - below, difference + above];
+    return { rival: before[name], candidate: after[name], low, high };
+  };
+  const paired = (part: (block: Block) => number, whole: (block: Block) => number): number => {
+    const ofCandidate = residualsOf(candidate, part, whole);
+    return standardError(
+      residualsOf(rival, part, whole).map((one, round) => one - (ofCandidate[round] ?? 0)),
+    );
+  };
+  const errorSpread = paired(
+    (block) => block.errors,
+    (block) => block.requests,
+  );
+  // Blocks without any error have no spread, and still leave room for about three errors (the rule of three).
+  const unseenErrors =
+    3 /
+    Math.max(
+      1,
+      totalOf(rival, (block) => block.requests),
+    );
+  const [rivalTail, ownTail] = [tailRange(rival, critical), tailRange(candidate, critical)];
+  return {
+    errors: gain('errors', Math.max(unseenErrors, critical * errorSpread)),
+    mean: gain('mean', critical * paired((block) => block.sumMs, timedOf)),
+    // Two intervals give that of their difference by Zou and Donner, Statistics in Medicine 27, 2008.
+    p99: gain(
+      'p99',
+      Math.hypot(before.p99 - rivalTail.low, ownTail.high - after.p99),
+      Math.hypot(rivalTail.high - before.p99, after.p99 - ownTail.low),
+    ),
+  };
+}
+
+/** What each block adds to the error of the ratio Σ part / Σ whole. A longer block weighs more. */
+function residualsOf(
+  blocks: readonly Block[],
+  part: (block: Block) => number,
+  whole: (block: Block) => number,
+): number[] {
+  const total = Math.max(1, totalOf(blocks, whole));
+  const ratio = totalOf(blocks, part) / total;
+  return blocks.map((block) => (part(block) - ratio * whole(block)) / total);
+}
+
+function standardError(residuals: readonly number[]): number {
+  const { length } = residuals;
+  return Math.sqrt((sum(residuals.map((residual) => residual * residual)) * length) / (length - 1));
+}
+
+/** The latencies that could be the true p99: the share of slower requests does not clearly differ from 1 %. */
+function tailRange(blocks: readonly Block[], critical: number): { low: number; high: number } {
+  const total = Math.max(1, totalOf(blocks, timedOf));
+  // Even independent requests leave this spread. It is known and not estimated, so it needs no wider t.
+  const minSpread = Math.sqrt((tailShare * (1 - tailShare)) / total) * Math.min(1, knownCritical / critical);
+  const score = (limitMs: number): number => {
+    const slower = (block: Block): number => countAbove(block, limitMs);
+    const spread = Math.max(minSpread, standardError(residualsOf(blocks, slower, timedOf)));
+    return (totalOf(blocks, slower) / total - tailShare) / spread;
+  };
+  const isBounded = tailShare / minSpread > critical;
+  return {
+    low: findLatency((limitMs) => score(limitMs) <= critical),
+    high: isBounded ? findLatency((limitMs) => score(limitMs) < -critical) : Infinity,
+  };
+}
+
+/** Returns the lowest latency that passes, by bisection on a logarithmic scale. */
+function findLatency(passes: (limitMs: number) => boolean): number {
+  let [low, high]: [number, number] = [search.minMs, search.maxMs];
+  for (let step = 0; step < search.steps; step++) {
+    const middle = Math.sqrt(low * high);
+    if (passes(middle)) high = middle;
+    else low = middle;
+  }
+  return high;
+}
+
+function countAbove({ latenciesMs }: Block, limitMs: number): number {
+  let [low, high] = [0, latenciesMs.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((latenciesMs[middle] ?? 0) > limitMs) high = middle;
+    else low = middle + 1;
+  }
+  return latenciesMs.length - low;
+}

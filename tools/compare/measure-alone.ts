@@ -34,10 +34,11 @@ const minGain = 2;
 const maxOverloadShare = 0.05;
 /** A server is broken only if it fails for this long. A stall, a burst of errors or a quick restart is over by then. */
 const patienceMs = 5_000;
+const retryPauseMs = 250;
 /** A probe with errors is repeated after this time, so that one burst does not spoil both probes. */
 const burstMs = 2_000;
 /** Servers whose speeds differ by less than this factor get equal weights. */
-const minWeightRatio = 1.4;
+const minWeightRatio = { ofCapacities: 1.4, ofLatencies: 2 } as const;
 const maxWeight = 100;
 /** Above this share of the sum of the capacities, queues grow under every strategy. */
 const maxUtilization = 0.75;
@@ -59,7 +60,7 @@ export async function awaitResponse(
       const error = block.total.commonestError ?? 'no response';
       return reason === undefined ? error : `${error}; nginx says: ${reason}`;
     }
-    await delay(durationMs);
+    await delay(retryPauseMs);
   }
 }
 
@@ -98,6 +99,14 @@ async function* searchCapacity(
   }
   const latencyMs = Math.min(...light.map(({ total }) => total.meanMs));
   const durationMs = Math.max(minDurationMs, 2.5 * latencyMs);
+  const rateOf = (block: NginxBlock, count: number): number => {
+    const rate = estimateRate(block, count);
+    if (rate < ceiling) return rate;
+    // The ceiling has left connections idle, so the estimate is too high if a queue was growing.
+    const hasQueue =
+      (block.total.latenciesMs.at(-1) ?? 0) > 1.5 * latencyMs + 20 && block.total.meanMs > 1.2 * latencyMs;
+    return count > 1 && hasQueue && block.throughput < 0.9 * ceiling ? block.throughput : ceiling;
+  };
   let capacity = Math.min(...light.map((block) => rateOf(block, 1)));
   let connections = light.every(isRejecting) ? 1 : connectionFactor;
   while (capacity < ceiling && connections <= maxProbeConnections && performance.now() < untilMs) {
@@ -124,7 +133,7 @@ export function isRejecting({ total }: NginxBlock): boolean {
 }
 
 /** By Little's law, which also holds if the responses take as long as the probe. */
-function rateOf(block: NginxBlock, connections: number): number {
+function estimateRate(block: NginxBlock, connections: number): number {
   const { total, seconds } = block;
   if (isRejecting(block))
     return Math.max(1, (total.count - total.overloadCount) / (seconds + total.meanMs / 1_000));
@@ -144,7 +153,10 @@ export function proposeWeights(servers: readonly AloneResult[]): number[] {
     isAtCeiling ? (capacity * slowestMs) / (latencyMs + 1) : capacity,
   );
   const ratios = speeds.map((speed) => speed / Math.min(...speeds));
-  if (Math.max(...ratios) < minWeightRatio) return ratios.map(() => 1);
+  const minRatio = servers.every(({ isAtCeiling }) => isAtCeiling)
+    ? minWeightRatio.ofLatencies
+    : minWeightRatio.ofCapacities;
+  if (Math.max(...ratios) < minRatio) return ratios.map(() => 1);
   const unit = Math.max(...ratios) < 3 ? 3 : 1;
   const weights = ratios.map((ratio) => Math.min(maxWeight, Math.round(unit * ratio)));
   return weights.every((weight) => weight % unit === 0) ? weights.map((weight) => weight / unit) : weights;

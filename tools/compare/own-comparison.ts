@@ -21,9 +21,9 @@ import {
 } from './nginx/candidate.js';
 import { needsClients } from './nginx/harness.js';
 import { percentileOf, type FigureName } from './rule/figures.js';
-import type { Judgement, Round } from './rule/judge.js';
+import type { Judgement } from './rule/judge.js';
 import { race, type Race, type Turn } from './rule/race.js';
-import { retriedError, Tally } from './send-block.js';
+import { retriedError } from './send-block.js';
 import { maxConnections, TestBed, type NginxBlock } from './test-bed.js';
 
 export interface OwnOptions {
@@ -123,7 +123,7 @@ export class OwnComparison {
     const track = {
       names: () => this.suggest(),
       measure: (name: string, turn: Turn) => this.measureBlock(name, turn, rate, warmUpMs),
-      goesOn: (all: readonly Round<NginxBlock>[], judgement: Judgement) => this.afterRound(all, judgement),
+      goesOn: (round: number, judgement: Judgement) => this.afterRound(round, judgement),
       elapsedMs: () => performance.now() - beganAtMs,
     };
     this.report(`comparing ${this.suggest().join(', ')} at ${rate} requests/s`);
@@ -265,24 +265,19 @@ export class OwnComparison {
   ): Promise<NginxBlock> {
     const candidate = this.candidates.get(name) ?? this.options.base;
     const block = await this.sendAt(candidate, rate, 1_000 * seconds, this.options.seed + round, warmUpMs);
-    // A server may still work on the requests that were given up. Its next response shows that its queue is gone.
-    if (block.total.errors.has('timeout') || block.total.errors.has('status 504'))
-      for (const server of this.options.servers) await awaitResponse(server, this.probe, 50);
+    const hasTimeouts = block.total.errors.has('timeout') || block.total.errors.has('status 504');
+    for (const server of this.options.servers) {
+      // A server may still work on requests that were given up. Its next response shows that its queue is gone.
+      // And nginx would hide a server that has stopped, by sending its requests to the other servers.
+      const isSuspect = hasTimeouts || block.complaints.some(({ address }) => address === server.address);
+      const error = isSuspect && this.died === undefined && (await awaitResponse(server, this.probe, 20));
+      if (typeof error === 'string') this.died = { server: server.name, error };
+    }
     return block;
   }
 
-  /** Returns false if a server has stopped. nginx would hide that, by sending its requests to the other servers. */
-  private async afterRound(rounds: readonly Round<NginxBlock>[], { leader }: Judgement): Promise<boolean> {
-    const blocks = [...(rounds.at(-1)?.values() ?? [])];
-    this.report(
-      `round ${rounds.length}: ${leader === undefined ? 'no candidate is ahead' : `${leader} is ahead`}`,
-    );
-    for (const server of this.options.servers) {
-      const { count, overloadCount } = Tally.of(blocks.map(({ servers }) => servers.get(server.address)));
-      if (count === 0 || overloadCount < count) continue;
-      const error = await awaitResponse(server, this.probe, 50);
-      if (typeof error === 'string') this.died ??= { server: server.name, error };
-    }
+  private afterRound(round: number, { leader }: Judgement): boolean {
+    this.report(`round ${round}: ${leader === undefined ? 'no candidate is ahead' : `${leader} is ahead`}`);
     return this.died === undefined;
   }
 }

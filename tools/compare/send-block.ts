@@ -60,7 +60,7 @@ export class Tally {
 export interface Slice {
   /** On the clock of `performance.now()`. */
   readonly atMs: number;
-  readonly maxMs: number;
+  readonly meanMs: number;
   readonly errors: number;
 }
 
@@ -75,11 +75,13 @@ export interface MeasuredBlock extends Block {
   readonly slices: readonly Slice[];
   /** The requests that this process has sent late, because it had no CPU time. */
   readonly late: number;
+  /** Responses per second, without the first and the last responses, which a slow path would stretch. */
+  readonly throughput: number;
   readonly clients: ClientCounts;
 }
 
 export const retriedError = 'retried';
-const sliceMs = 100;
+const sliceMs = 250;
 /** Time for preparing the load. */
 const startMs = 5;
 
@@ -92,6 +94,7 @@ export async function sendBlock(plan: LoadPlan): Promise<MeasuredBlock> {
     new Map<string, Tally>(),
     new Map<number, Tally>(),
   ];
+  const endsMs: number[] = [];
   let late = 0;
   const count = (request: TimedRequest, doneMs: number, error: string | undefined, tried: string[]): void => {
     if (request.dueMs < 0) return;
@@ -104,6 +107,7 @@ export async function sendBlock(plan: LoadPlan): Promise<MeasuredBlock> {
     tallyAt(paths, plan.kinds[request.kind]?.name ?? '').add(latencyMs, error);
     tallyAt(slices, Math.floor(request.dueMs / sliceMs)).add(latencyMs, error);
     total.add(latencyMs, error);
+    endsMs.push(doneMs);
   };
   const run = new LoadRun(
     { ...plan, worker: 0, keyPrefix: 'compare', beginsAtEpochMs: performance.timeOrigin + beginsAtMs },
@@ -127,14 +131,20 @@ export async function sendBlock(plan: LoadPlan): Promise<MeasuredBlock> {
     paths,
     slices: [...slices]
       .sort(([one], [other]) => one - other)
-      .map(([index, { latenciesMs, errorCount }]) => ({
+      .map(([index, { meanMs, errorCount }]) => ({
         atMs: beginsAtMs + index * sliceMs,
-        maxMs: Math.max(0, ...latenciesMs),
+        meanMs,
         errors: errorCount,
       })),
     late,
+    throughput: throughputOf(endsMs),
     clients: run.recorder.clients,
   };
+}
+
+function throughputOf(endsMs: readonly number[]): number {
+  const middle = endsMs.slice(Math.floor(0.1 * endsMs.length), Math.ceil(0.8 * endsMs.length));
+  return (1_000 * (middle.length - 1)) / Math.max(1, (middle.at(-1) ?? 0) - (middle[0] ?? 0));
 }
 
 function tallyAt<Key>(tallies: Map<Key, Tally>, key: Key): Tally {

@@ -90,7 +90,7 @@ export function deriveCandidate(
   { servers, weights, retried }: Tuning,
 ): Candidate {
   const { method = '', hasWeights, retries }: Recipe = recipes[name];
-  const serverLines = servers.map(({ address }, index): Directive => {
+  const serverLines = servers.map(({ name: typed, address }, index): Directive => {
     const own =
       base.upstream.find(({ words }) => words[0] === 'server' && words[1] === address)?.words.slice(2) ?? [];
     const kept = own.filter(
@@ -98,7 +98,10 @@ export function deriveCandidate(
     );
     const weight = hasWeights && new Set(weights).size > 1 ? [`weight=${weights[index] ?? 1}`] : [];
     // A retried status counts as a failure, and by default a single failure takes the server out for 10 s.
-    return { words: ['server', address, ...weight, ...kept, ...(retries ? ['max_fails=0'] : [])] };
+    return {
+      words: ['server', address, ...weight, ...kept, ...(retries ? ['max_fails=0'] : [])],
+      comment: /^localhost:/.test(typed) || typed === address ? undefined : typed,
+    };
   });
   const rest = base.upstream.filter((one) => !['server', 'zone', ...methodNames].includes(nameOf(one)));
   const statuses = retried.map((status) => `http_${status}`).join(' ');

@@ -4,6 +4,8 @@ export interface Directive {
   /** The name and the arguments, without their quotes. */
   readonly words: readonly string[];
   readonly block?: readonly Directive[];
+  /** Of a directive without a block. It is never a user's text. */
+  readonly comment?: string | undefined;
   /** In the user's file. */
   readonly line?: number;
 }
@@ -58,10 +60,10 @@ export function parseConfig(text: string): Directive[] {
 
 /** nginx gets only this text, and never the user's own. So it reads exactly the words that were checked. */
 export function renderConfig(directives: readonly Directive[], indent = ''): string[] {
-  return directives.flatMap(({ words, block }) => {
+  return directives.flatMap(({ words, block, comment }) => {
     const head = indent + words.map(quote).join(' ');
     return block === undefined
-      ? [`${head};`]
+      ? [`${head};${comment === undefined ? '' : `  # ${comment}`}`]
       : [`${head} {`, ...renderConfig(block, `${indent}    `), `${indent}}`];
   });
 }

@@ -62,8 +62,8 @@ export function renderOwnReport(report: OwnReport, { race, beganAtMs }: Measurem
     gains.length === 0 ? '' : `<ul>${gains.map((gain) => `<li>${escapeHtml(gain)}</li>`).join('')}</ul>`,
     ...reasons.map((reason) => renderParagraph(reason)),
     '</section>',
-    ...describeNotes(report).map((note) => renderParagraph(note, 'warning')),
     summary ?? '',
+    ...describeNotes(report).map((note) => renderParagraph(note, 'warning')),
     ...(race === undefined ? [] : renderRacePlots(race.rounds, names, beganAtMs)),
     ...(advised === undefined
       ? []
@@ -71,6 +71,7 @@ export function renderOwnReport(report: OwnReport, { race, beganAtMs }: Measurem
     '<h2>Details</h2>',
     ...details,
     ...report.inputs.map((text) => renderParagraph(text)),
+    renderParagraph('The command, without its secrets:', 'dim'),
     code(report.command),
     ...others.map(
       (row) =>
@@ -121,7 +122,7 @@ function tablesOf({
   const [first] = strategies;
   if (first === undefined) return [alone];
   const summary: Table = {
-    title: `Blocks of about ${seconds.toFixed(1)} s, each after ${warmUpSeconds.toFixed(1)} s of warm-up, in random order at ${whole(rate)} requests/s. Candidates that are behind get fewer blocks.`,
+    title: `Blocks of about ${seconds.toFixed(1)} s in random order, at ${whole(rate)} requests/s, each after ${warmUpSeconds.toFixed(1)} s of warm-up. Trailing candidates run less often:`,
     header: ['candidate', 'result', 'blocks', 'requests', ...figureHeads, 'shares %'],
     rows: strategies.map((row) => [
       row.strategy,
@@ -132,9 +133,12 @@ function tablesOf({
       row.servers.map(({ share }) => Math.round(100 * share)).join('/'),
     ]),
   };
+  const [rival] = strategies
+    .filter(({ strategy }) => strategy !== baseline)
+    .sort((one, other) => other.requests - one.requests);
   const shown = strategies.filter(
-    ({ strategy }, index) =>
-      strategy === baseline || strategy === winners[0] || (winners.length === 0 && index === 1),
+    ({ strategy }) =>
+      strategy === baseline || strategy === (winners.find((name) => name !== baseline) ?? rival?.strategy),
   );
   const breakDown = (part: 'servers' | 'paths', title: string, heading: string): Table => ({
     title,

@@ -33,9 +33,9 @@ export function renderRacePlots(
   };
   const hasErrors = rounds.some((round) => [...round.values()].some(({ errors }) => errors > 0));
   return [
-    overTime('Latency over time: the slowest request of each 100 ms', 'ms', 'log', ({ maxMs }) => maxMs),
+    overTime('Latency over time: the mean of each quarter second', 'ms', 'log', ({ meanMs }) => meanMs),
     ...(hasErrors
-      ? [overTime('Errors over time', 'errors in 100 ms', 'linear', ({ errors }) => errors)]
+      ? [overTime('Errors over time', 'errors in a quarter second', 'linear', ({ errors }) => errors)]
       : []),
     percentileCurve(names.map((name) => ({ name, histogram: histogramOf(blocksOf(rounds, name)) }))),
   ];

@@ -29,6 +29,7 @@ export function describeInterval(name: FigureName, { low, high, rival }: Gain): 
   const most = Math.min(high, rival);
   if (most < 0 && !isInformative({ low, rival })) return `at least ${amount(name, -most)} ${unit} higher`;
   if (!isInformative({ low, rival })) return 'too little data for an interval';
+  if (low >= 0 && high >= rival) return `at least ${amount(name, low)} ${unit} lower`;
   if (low >= 0) return `${amount(name, low)} to ${amount(name, most)} ${unit} lower`;
   if (most <= 0) return `${amount(name, Math.abs(most))} to ${amount(name, -low)} ${unit} higher`;
   return `${amount(name, most)} ${unit} lower to ${amount(name, -low)} ${unit} higher`;
@@ -42,7 +43,8 @@ export function describeGains({ gains }: Duel, by: FigureName): string[] {
   return names.map((name) => {
     const gain = gains[name];
     const sign = clearSignOf(name, gain);
-    const remark = sign < 0 ? ', which is worse' : sign > 0 ? '' : ', no clear difference';
+    const remark =
+      sign < 0 ? ', which is worse' : sign > 0 || !isInformative(gain) ? '' : ', no clear difference';
     const figures = `${withUnit(name, gain.candidate)} instead of ${withUnit(name, gain.rival)}`;
     return `${figureLabels[name]} ${figures} (${describeInterval(name, gain)}${remark})`;
   });

@@ -1,4 +1,5 @@
 /** The three figures of a candidate, and the interval of the difference between two candidates. */
+import { median } from '#load/median.js';
 import { criticalValue } from './student.js';
 
 /** In the order in which they decide, unless the user puts another figure first. */
@@ -25,6 +26,8 @@ export interface Gain {
   readonly high: number;
 }
 
+/** A round counts with at most this many times the median gain. */
+const maxGainFactor = 1.5;
 const tailShare = 0.01;
 /** A normal variable exceeds this many standard deviations once in 5,000 times. */
 const knownCritical = 3.5;
@@ -73,22 +76,20 @@ export function gainsOf(
 ): Record<FigureName, Gain> {
   const critical = criticalValue(rival.length - 1, risk);
   const [before, after] = [figuresOf(rival), figuresOf(candidate)];
-  const gain = (name: FigureName, below: number, above = below): Gain => {
+  const gain = (name: FigureName, low: number, high: number): Gain => {
+    const ends = critical === Infinity ? { low: -Infinity, high: Infinity } : { low, high };
+    return { rival: before[name], candidate: after[name], ...ends };
+  };
+  const paired = (name: FigureName, figureOf: (block: Block) => number, minRadius = 0): Gain => {
+    const rounds = rival.map((block, round) => ({
+      weight: block.requests,
+      gain: figureOf(block) - figureOf(candidate[round] ?? block),
+    }));
+    const losses = rounds.map((round) => ({ ...round, gain: -round.gain }));
     const difference = before[name] - after[name];
-    const [low, high] =
-      critical === Infinity ? [-Infinity, Infinity] : [difference - below, difference + above];
-    return { rival: before[name], candidate: after[name], low, high };
+    const [low, high] = [lowerBound(rounds, critical), -lowerBound(losses, critical)];
+    return gain(name, Math.min(low, difference - minRadius), Math.max(high, difference + minRadius));
   };
-  const paired = (part: (block: Block) => number, whole: (block: Block) => number): number => {
-    const ofCandidate = residualsOf(candidate, part, whole);
-    return standardError(
-      residualsOf(rival, part, whole).map((one, round) => one - (ofCandidate[round] ?? 0)),
-    );
-  };
-  const errorSpread = paired(
-    (block) => block.errors,
-    (block) => block.requests,
-  );
   // Blocks without any error have no spread, and still leave room for about three errors (the rule of three).
   const unseenErrors =
     3 /
@@ -98,15 +99,33 @@ export function gainsOf(
     );
   const [rivalTail, ownTail] = [tailRange(rival, critical), tailRange(candidate, critical)];
   return {
-    errors: gain('errors', Math.max(unseenErrors, critical * errorSpread)),
-    mean: gain('mean', critical * paired((block) => block.sumMs, timedOf)),
+    errors: paired('errors', ({ errors, requests }) => errors / Math.max(1, requests), unseenErrors),
+    mean: paired('mean', (block) => block.sumMs / Math.max(1, timedOf(block))),
     // Two intervals give that of their difference by Zou and Donner, Statistics in Medicine 27, 2008.
     p99: gain(
       'p99',
-      Math.hypot(before.p99 - rivalTail.low, ownTail.high - after.p99),
-      Math.hypot(rivalTail.high - before.p99, after.p99 - ownTail.low),
+      before.p99 - after.p99 - Math.hypot(before.p99 - rivalTail.low, ownTail.high - after.p99),
+      before.p99 - after.p99 + Math.hypot(rivalTail.high - before.p99, after.p99 - ownTail.low),
     ),
   };
+}
+
+/**
+ * Returns a lower bound of the mean gain. One round with a huge gain would widen the interval until it includes zero.
+ * So a second bound cuts large gains down, which can only lower their mean. Losses always count in full.
+ */
+function lowerBound(rounds: readonly { weight: number; gain: number }[], critical: number): number {
+  const gains = rounds.map(({ gain }) => gain).filter((gain) => gain > 0);
+  const total = Math.max(1, sum(rounds.map(({ weight }) => weight)));
+  const boundWith = (limit: number): number => {
+    const mean = sum(rounds.map(({ weight, gain }) => weight * Math.min(gain, limit))) / total;
+    return (
+      mean -
+      critical *
+        standardError(rounds.map(({ weight, gain }) => (weight * (Math.min(gain, limit) - mean)) / total))
+    );
+  };
+  return Math.max(boundWith(Infinity), boundWith(gains.length === 0 ? 0 : maxGainFactor * median(gains)));
 }
 
 /** What each block adds to the error of the ratio Σ part / Σ whole. A longer block weighs more. */

@@ -123,7 +123,12 @@ export function judge(rounds: readonly Round[], names: readonly string[], by: Fi
     contenders.reduce<string | undefined>((best, name) => {
       if (best === undefined) return name;
       const [rival, own] = pairsOf(rounds, best, name);
-      return leaningOf(figuresOf(rival), figuresOf(own), by) > 0 ? name : best;
+      // Latencies drift, so only common rounds compare. Errors may be rare, so all rounds count.
+      const rank = (blocks: Block[], one: string): Figures => ({
+        ...figuresOf(blocks),
+        errors: figuresOf(blocksOf(rounds, one)).errors,
+      });
+      return leaningOf(rank(rival, best), rank(own, name), by) > 0 ? name : best;
     }, undefined);
   const better = having('better');
   const promising = others.filter((name) => better.includes(name) || looksBetter(name));

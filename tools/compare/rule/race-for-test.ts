@@ -95,6 +95,8 @@ export const unequalWorlds = {
   'a slow server': (random) => (request) => steady(random) * (request.candidate === 1 ? 1 : 2),
   'a slow server on a busy machine': (random) => (request) =>
     steady(random) * (request.candidate === 1 ? 1 : 2) * (1 + 2 * request.luck),
+  'a baseline that sometimes collapses': (random) => (request) =>
+    steady(random) * (request.candidate === 1 ? 1 : request.luck < 0.15 ? 40 : 3),
   stalls: stalls((candidate) => candidate > 0),
   'bursts of errors': bursts((candidate) => candidate === 1),
 } satisfies Record<string, NewWorld>;

@@ -18,7 +18,7 @@ export interface Track<Measured extends Block> {
   names(): readonly string[];
   measure(name: string, turn: Turn): Promise<Measured>;
   /** Called after each round. Returns false to end the race. */
-  goesOn?(rounds: readonly Round<Measured>[], judgement: Judgement): Promise<boolean>;
+  goesOn?(round: number, judgement: Judgement): boolean;
   /** Time since the comparison began. */
   elapsedMs(): number;
 }
@@ -42,6 +42,8 @@ export interface Race<Measured extends Block> extends Judgement {
 export const defaultBudgetMs = 180_000;
 /** Each candidate runs this often before it may pause. Two rounds must do if they have taken a third of the time. */
 const screeningRounds = 4;
+/** A further promising candidate runs this often beside the leader, in case the leader only had luck at first. */
+const guestEveryRounds = 3;
 /** No race ends within this share of its time, because a stall or a burst of errors needs time to occur. */
 const minTimeShare = 1 / 3;
 /** Short blocks rank the candidates early. Longer blocks lose less time between them, and show queues that grow slowly. */
@@ -76,7 +78,7 @@ export async function race<Measured extends Block>(
     overheadMs = (track.elapsedMs() - beganMs) / names.length - 1_000 * seconds;
     rounds.push(blocks);
     judgement = judge(rounds, track.names(), by);
-    if ((await track.goesOn?.(rounds, judgement)) === false) break;
+    if (track.goesOn?.(round, judgement) === false) break;
   }
   return { ...judge(rounds, track.names(), by), rounds };
 }
@@ -94,7 +96,12 @@ function chooseRunners(
     others.filter((name) => standings.includes(duels.get(name)?.standing ?? 'open'));
   if (leader !== undefined && having('better').includes(leader))
     return isEarly ? [baseline, ...promising] : [];
-  if (leader !== undefined) return [baseline, leader];
+  if (leader !== undefined) {
+    const byBlocks = (one: string, other: string): number =>
+      blocksOf(rounds, one).length - blocksOf(rounds, other).length;
+    const guests = rounds.length % guestEveryRounds === 0 ? promising.filter((name) => name !== leader) : [];
+    return [baseline, leader, ...guests.sort(byBlocks).slice(0, 1)];
+  }
   if (outcome === 'unknown') return [baseline, ...having('open')];
   if (winners.includes(baseline)) return isEarly ? [baseline, ...others] : [];
   return isEarly || hasIncident(rounds) ? [baseline, ...having('level')] : [];

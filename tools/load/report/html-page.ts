@@ -9,7 +9,8 @@ svg { width: 100%; height: auto; } svg text { font-size: 12px; fill: currentColo
 .grid { stroke: var(--rule); stroke-width: 1; }
 th:not(:first-child), td:not(:first-child) { text-align: right; }
 .warning { border-left: 4px solid var(--failure); padding-left: 0.8rem; }
-pre.block { margin: 1.5rem 0; padding: 0.8rem 1rem; overflow-x: auto; background: var(--card); border: 1px solid var(--rule); border-radius: 0.5rem; }
+pre.block { margin: 1.5rem 0; padding: 0.8rem 1rem; white-space: pre-wrap; overflow-wrap: anywhere; background: var(--card); border: 1px solid var(--rule); border-radius: 0.5rem; }
+.wide { margin: 0.6rem 0 1.8rem; }
 .outcome { margin: 1.2rem 0; padding: 1rem 1.2rem 0.4rem; background: var(--card); border: 1px solid var(--rule); border-left: 6px solid var(--muted); border-radius: 0.5rem; }
 .outcome.better { border-left-color: var(--success); } .outcome.unknown { border-left-color: var(--timeout); }
 .outcome ul { margin: 0 0 0.8rem; } .headline { font-size: 1.25rem; font-weight: 700; }

@@ -28,8 +28,10 @@ const noRequest = {
 /** Returns undefined for an empty line and a comment. */
 export function parseRequest(typed: string): ParsedRequest | Problem | undefined {
   const line = typed.trim();
-  if (line === '' || line.startsWith('#') || line.startsWith('```')) return undefined;
+  if (line === '' || /^(?:#|\/\/\s|```)/.test(line)) return undefined;
   if (line.startsWith('{')) return parseJson(line);
+  if (/^\[\s*(?:\{|$)/.test(line))
+    return { problem: 'it begins a JSON array. Write one object on each line, as `jq -c ".[]"` does' };
   if (line.length > maxLineLength) return { problem: `it has more than ${maxLineLength} characters` };
   const [, method, target, status] = logged.exec(line) ?? listed.exec(line.replace(/^"(.*)"$/, '$1')) ?? [];
   return target === undefined ? noRequest : toRequest(method ?? 'GET', target, status);

@@ -42,7 +42,7 @@ export interface Race<Measured extends Block> extends Judgement {
 export const defaultBudgetMs = 180_000;
 /** Each candidate runs this often before it may pause. Two rounds must do if they have taken a third of the time. */
 const screeningRounds = 4;
-/** A further promising candidate runs this often beside the leader, in case the leader only had luck at first. */
+/** A further candidate runs this often beside the leader, in case its first blocks were unlucky. */
 const guestEveryRounds = 3;
 /** No race ends within this share of its time, because a stall or a burst of errors needs time to occur. */
 const minTimeShare = 1 / 3;
@@ -99,7 +99,7 @@ function chooseRunners(
   if (leader !== undefined) {
     const byBlocks = (one: string, other: string): number =>
       blocksOf(rounds, one).length - blocksOf(rounds, other).length;
-    const guests = rounds.length % guestEveryRounds === 0 ? promising.filter((name) => name !== leader) : [];
+    const guests = rounds.length % guestEveryRounds === 0 ? having('open', 'better').filter((name) => name !== leader) : [];
     return [baseline, leader, ...guests.sort(byBlocks).slice(0, 1)];
   }
   if (outcome === 'unknown') return [baseline, ...having('open')];

@@ -54,7 +54,7 @@ export interface CompareOptions {
 
 const clients = 64;
 const connections = 1_024;
-const warmUpMs = 400;
+const warmUpMs = 1_000;
 const timeoutMs = 5_000;
 /** Long enough for several responses to each client. */
 const stickySeconds = 2;

@@ -35,7 +35,7 @@ export const en: Texts = {
   },
   verdicts: {
     'lowest-p99': ({ scenario, strategies, p99Ms }) =>
-      `${scenario}: the slowest 1 % of the requests wait least with ${strategies.join(', ')} (${p99Ms.toFixed(1)} ms at best).` +
+      `${scenario}: ${strategies.join(', ')} did best, with a p99 latency of ${p99Ms.toFixed(1)} ms at best.` +
       (scenario === 'uneven-weights'
         ? ' Every strategy except round-robin was given the right weights.'
         : ''),
@@ -75,7 +75,7 @@ export const zh: Texts = {
   },
   verdicts: {
     'lowest-p99': ({ scenario, strategies, p99Ms }) =>
-      `最慢的 1 % 请求等待最短的策略：${strategies.join('、')}，最低 ${p99Ms.toFixed(0)} ms。` +
+      `表现最好的策略：${strategies.join('、')}，p99 延迟最低 ${p99Ms.toFixed(0)} ms。` +
       (scenario === 'uneven-weights' ? '除 round-robin 外，每种策略都使用了正确的权重。' : ''),
     'no-winner': () => '没有哪种策略比第一种策略好出容差范围。',
     unknown: () => '差异可能只是噪声，因此胜者未知。请增加轮数、减少策略，或停止其他程序。',

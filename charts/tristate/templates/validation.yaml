@@ -61,6 +61,9 @@
 {{- if and (eq (int .Values.postgres.replicas) 0) (gt (int (index $services "database-failover").replicas) 0) -}}
 {{- fail (printf "services.database-failover.replicas is %d, but there is no replica to promote: set it to 0, or postgres.replicas above 0" (int (index $services "database-failover").replicas)) -}}
 {{- end -}}
+{{- with regexFind `:(9|1[0-79]|2[0-9])([.-][^/]*)?$` (.Values.images.postgres | splitList "@" | first) -}}
+{{- fail (printf "images.postgres is %s, but the servers' settings and data folder need PostgreSQL 18: choose an image of that version, such as postgres:18" $.Values.images.postgres) -}}
+{{- end -}}
 {{- if .Values.postgres.external.host -}}
 {{- fail "postgres.external.host is set, but postgres.enabled is true: set postgres.enabled to false to use that database" -}}
 {{- end -}}
@@ -120,19 +123,17 @@
 {{- if ge (int .Values.pods.preStopSeconds) (int .Values.pods.terminationGracePeriodSeconds) -}}
 {{- fail "pods.preStopSeconds must be below pods.terminationGracePeriodSeconds: otherwise pods are killed while they serve requests" -}}
 {{- end -}}
-{{- if .Values.postgres.enabled -}}
 {{- $installed := values .installedClusters | first | default dict -}}
 {{- $volumes := dict -}}
-{{- if and .Values.persistence.enabled (not $installed) -}}
+{{- if and .clusters .Values.persistence.enabled (not $installed) -}}
 {{- $found := lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" | default dict -}}
 {{- $volumes = include "tristate.ofClusters" (dict "root" . "found" $found) | fromJson -}}
 {{- end -}}
 {{- with include "tristate.clusterRefusal" (dict "root" . "volumes" $volumes) -}}
 {{- fail . -}}
 {{- end -}}
-{{- with include "tristate.volumeRefusal" (dict "root" . "installed" $installed) -}}
+{{- with and .clusters (include "tristate.volumeRefusal" (dict "root" . "installed" $installed)) -}}
 {{- fail . -}}
-{{- end -}}
 {{- end -}}
 {{- $needsVolumes := and .Values.persistence.enabled (or .Values.postgres.enabled (gt (int .Values.store.replicas) 0)) -}}
 {{- if and $needsVolumes .Values.persistence.checkStorageClass (not .installedKeeper) -}}

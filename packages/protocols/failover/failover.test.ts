@@ -1,82 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { noSending, timings, type Memory, type Seen } from './cluster.js';
-import { Failover, type Decision } from './failover.js';
-
-const memory: Memory = {
-  epoch: 1,
-  primary: 'a',
-  phase: 'steady',
-  mode: 'hot',
-  synchronous: 'none',
-  synchronousReplicas: [],
-  cloneOrders: {},
-};
+import { timings, type Memory, type Seen } from './cluster.js';
+import { keepsForAll, primary, replica, Watched } from './failover-for-test.js';
 
 const { leaseMs, marginMs, returnMs, stuckMs, strayMs } = timings;
-
-/** Failover that receives simulated states of its members every 50 ms. */
-class Watched {
-  nowMs = 0;
-  failover = new Failover(['a', 'b', 'c'], memory, 0);
-  private readonly told = new Map<string, Partial<Seen>>();
-
-  start(change: Partial<Memory>): void {
-    this.failover = new Failover(['a', 'b', 'c'], { ...memory, ...change }, this.nowMs);
-  }
-
-  /** Sets the state of a member from now on; undefined: no response. */
-  says(name: string, what: Partial<Seen> | undefined): void {
-    if (what === undefined) this.told.delete(name);
-    else this.told.set(name, { ...this.told.get(name), ...what });
-  }
-
-  /** Advances the time, and renews the lease if allowed. Stops at a rejection, or at a decision to be recorded. */
-  pass(forMs: number, renews = true): Decision<Memory> {
-    const untilMs = this.nowMs + forMs;
-    let decision = this.decide();
-    while (this.nowMs < untilMs && decision.kind === 'act' && decision.refused === undefined) {
-      this.nowMs += 50;
-      if (decision.renew && renews) {
-        this.failover.lease.renewing(this.nowMs);
-        this.failover.renewed(this.failover.memory.epoch, this.nowMs);
-      }
-      decision = this.decide();
-    }
-    return decision;
-  }
-
-  remember(decision: Decision<Memory>): Memory {
-    if (decision.kind !== 'remember')
-      throw new Error(`nothing is to be remembered: ${JSON.stringify(decision)}`);
-    this.failover.remembered(decision.memory, this.nowMs);
-    return decision.memory;
-  }
-
-  private decide(): Decision<Memory> {
-    for (const [name, what] of this.told)
-      this.failover.heard({ ...replica(name), ...what, askedAtMs: this.nowMs });
-    return this.failover.decide(this.nowMs);
-  }
-}
-
-const keepsForAll = { ...noSending, keepsFor: ['a', 'b', 'c'] };
-const primary: Partial<Seen> = { recovering: false, sending: keepsForAll };
-
-function replica(name: string): Seen {
-  return {
-    name,
-    askedAtMs: 0,
-    recovering: true,
-    timeline: 1,
-    lsn: 100n,
-    complete: true,
-    follows: 'a',
-    streaming: true,
-    epoch: 1,
-    readOnly: false,
-    sending: noSending,
-  };
-}
 
 describe('a failover', () => {
   let watched: Watched;
@@ -278,6 +204,14 @@ describe('a failover', () => {
     expect(watched.remember(watched.pass(1_000))).toMatchObject({ epoch: 6, primary: 'c' });
   });
 
+  test('still promotes no replica after a lost record, if the primary may have run alone', () => {
+    watched.start({ synchronousReplicas: ['a'] });
+    watched.says('b', undefined);
+    for (const name of ['a', 'c']) watched.says(name, { recovering: true, epoch: 5, epochPrimary: 'b' });
+    expect(watched.remember(watched.pass(0))).toMatchObject({ epoch: 5, synchronousReplicas: ['b'] });
+    expect(watched.remember(watched.pass(60_000))).toMatchObject({ epoch: 5, phase: 'stuck' });
+  });
+
   test('waits for a command in cold mode', () => {
     watched.start({ mode: 'cold' });
     watched.says('a', undefined);
@@ -330,6 +264,6 @@ describe('a failover', () => {
 
   test('waits for a replica that has only lost its connection to the primary', () => {
     watched.says('c', { streaming: false, lsn: 50n });
-    expect(watched.pass(60_000)).toMatchObject({ kind: 'act', renew: true, actions: [] });
+    expect(watched.pass(timings.stallMs - 100)).toMatchObject({ kind: 'act', renew: true, actions: [] });
   });
 });

@@ -6,6 +6,7 @@ import { kubeVersionOption } from '#kube/chart-needs.js';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
+import { moveDespiteKills, restoreAfterKill, withBackupFolder } from './backup-checks.js';
 import { CalmChecks } from './calm-checks.js';
 import type { Check, Target } from './check.js';
 import { helm, kubectl, namespace, pollLater, run, tristate } from './commands.js';
@@ -83,14 +84,25 @@ export class ChartChecks {
       ],
       [
         'persistence: emptied servers sell nothing until a restore',
-        () => loseVolumes(),
+        () => withBackupFolder(loseVolumes),
         { installation: false },
       ],
       [
         'persistence: an emptied single server sells nothing until a restore',
-        () => loseVolumes(...overlayOf('01-single')),
+        () => withBackupFolder(() => loseVolumes(...overlayOf('01-single'))),
         { installation: false },
       ],
+      [
+        'backup: a killed restore of separate clusters at stage 9 is repeated',
+        () =>
+          restoreAfterKill(
+            ...overlayOf('09-application-split'),
+            '--set',
+            'postgres.layout=separate,postgres.replicas=1',
+          ),
+        { installation: false },
+      ],
+      ['backup: a release moves onto volumes despite kills', moveDespiteKills, { installation: false }],
       ['a second sync of the rendered chart replaces no pod', () => this.sync(), { installation: false }],
       [
         'a PostgreSQL like that of CloudNativePG keeps the data',
@@ -198,7 +210,7 @@ export class ChartChecks {
       // Stage 4 keeps only this server.
       if ((await findPrimary()) !== 'postgres-1')
         await tristate('database', 'failover', '--to', 'postgres-1');
-      await upgrade(chartFolder, ...overlayOf(stage));
+      await upgrade(chartFolder, ...overlayOf(stage), '--set', 'evolve.enabled=false');
       await tristate('order');
       await rollback();
       await tristate('order');
@@ -208,7 +220,7 @@ export class ChartChecks {
   /** In a release of its own, since the later stages must have no data yet. */
   private async evolve(): Promise<string> {
     await uninstall();
-    await installRelease(chartFolder, ...overlayOf('04-load-balancer'), '--set', 'evolve.enabled=true');
+    await installRelease(chartFolder, ...overlayOf('04-load-balancer'));
     const customer = await openCustomer(await findUrl());
     const figures: string[] = [];
     for (const stage of ['08-database-split', '10-services']) {

@@ -4,9 +4,10 @@ import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { buildRelease } from '../../system/releases/build-release.js';
 import { engineFolder } from '../containers/engine.js';
+import { withBackupFolder } from './backup-checks.js';
 import { skippedOnForeignNodes, type Target } from './check.js';
-import { helm, kubectl, pollLater, tristate } from './commands.js';
-import { followGuide } from './guide-commands.js';
+import { helm, kubectl, pollLater, run, tristate } from './commands.js';
+import { moveCommand } from './guide-commands.js';
 import { provideImage } from './local-cluster.js';
 import { openCustomer, orderDuring } from './order-during.js';
 import { deleteByForce } from './persistence-check.js';
@@ -17,7 +18,7 @@ import { findUrl, installRelease, nodePort, uninstall } from './release.js';
 const lastRelease = '145a338c';
 const deadlineMs = 300_000;
 
-/** A plain upgrade of a release without volumes replaces no database server. The guide then moves it onto volumes. */
+/** A plain upgrade of a release without volumes replaces the database servers in turn. The guide then moves it onto volumes. */
 export async function upgradeLastRelease({ kindCluster }: Target): Promise<string> {
   if (kindCluster === undefined) return skippedOnForeignNodes;
   await uninstall();
@@ -36,7 +37,7 @@ export async function upgradeLastRelease({ kindCluster }: Target): Promise<strin
   const stop = await orderDuring(customer, () =>
     helm('upgrade', 'shop', chartFolder, '--set', nodePort, '--wait', '--timeout', '10m').then(allReady),
   );
-  assert.deepEqual(await replaced(servers), []);
+  assert.equal((await replaced(servers)).length, servers.length);
   assert.doesNotMatch(
     await kubectl('get', 'pods', '--output', 'jsonpath={..image}'),
     new RegExp(lastRelease),
@@ -49,7 +50,7 @@ export async function upgradeLastRelease({ kindCluster }: Target): Promise<strin
       pollLater,
     ),
   );
-  await followGuide('Move a release onto volumes');
+  await withBackupFolder(() => run(process.execPath, ...moveCommand()));
   await deleteByForce('postgres');
   await allReady();
   await customer.during(allReady, { pauseMs: 250 });

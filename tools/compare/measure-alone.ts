@@ -45,23 +45,38 @@ const maxUtilization = 0.75;
 /** A capacity is an estimate, so the weakest server must get somewhat more before it surely has a queue. */
 const overfill = 1.2;
 
-/** Returns the first block with a correct response, or else a description of the failure. */
+/**
+ * Returns the first block with a correct response, or else a description of the failure.
+ *
+ * @param queuedMs the time that the server may need for earlier requests; it excuses timeouts, but no other error
+ */
 export async function awaitResponse(
   server: OwnServer,
   probe: Probe,
   durationMs: number,
+  queuedMs = 0,
 ): Promise<NginxBlock | string> {
   const untilMs = performance.now() + patienceMs;
-  for (let attempt = 1; ; attempt++) {
-    const block = await probe(server, 1, durationMs);
+  let failures = 0;
+  for (let lengthMs = durationMs; ;) {
+    const block = await probe(server, 1, lengthMs);
     if (block.errors < block.requests) return block;
-    if (attempt > 1 && performance.now() > untilMs) {
+    // On a busy machine, a short probe can be over before its first request. That says nothing about the server.
+    if (block.requests === 0) {
+      lengthMs *= 2;
+      continue;
+    }
+    if (++failures > 1 && performance.now() > untilMs + (hasTimeouts(block) ? queuedMs : 0)) {
       const reason = block.complaints[0]?.reason;
       const error = block.total.commonestError ?? 'no response';
       return reason === undefined ? error : `${error}; nginx says: ${reason}`;
     }
     await delay(retryPauseMs);
   }
+}
+
+export function hasTimeouts({ total }: NginxBlock): boolean {
+  return total.errors.has('timeout') || total.errors.has('status 504');
 }
 
 /** The servers take turns, so that a stall of one server is over before its probe is repeated. */

@@ -4,6 +4,7 @@ import type { Cleanup } from '#shop-access/cleanup.js';
 import {
   awaitResponse,
   ceilingRate,
+  hasTimeouts,
   isRejecting,
   measureAlone,
   proposeRate,
@@ -71,7 +72,7 @@ const maxBackOffs = 3;
 const minRequestsPerBlock = 30;
 /** With more late requests, the load is no longer the load of the schedule. */
 export const maxLateShare = 0.25;
-const retriedStatuses = [500, 502, 503, 504];
+const retriedStatuses = [429, 500, 502, 503, 504];
 
 export class OwnComparison {
   private readonly beganAtMs = performance.now();
@@ -265,12 +266,15 @@ export class OwnComparison {
   ): Promise<NginxBlock> {
     const candidate = this.candidates.get(name) ?? this.options.base;
     const block = await this.sendAt(candidate, rate, 1_000 * seconds, this.options.seed + round, warmUpMs);
-    const hasTimeouts = block.total.errors.has('timeout') || block.total.errors.has('status 504');
-    for (const server of this.options.servers) {
+    const sent = rate * (seconds + warmUpMs / 1_000);
+    for (const server of this.alone) {
       // A server may still work on requests that were given up. Its next response shows that its queue is gone.
       // And nginx would hide a server that has stopped, by sending its requests to the other servers.
-      const isSuspect = hasTimeouts || block.complaints.some(({ address }) => address === server.address);
-      const error = isSuspect && this.died === undefined && (await awaitResponse(server, this.probe, 20));
+      const isSuspect =
+        hasTimeouts(block) || block.complaints.some(({ address }) => address === server.address);
+      const queuedMs = Math.min(this.options.budgetMs / 3, (1_000 * sent) / server.capacity);
+      const error =
+        isSuspect && this.died === undefined && (await awaitResponse(server, this.probe, 20, queuedMs));
       if (typeof error === 'string') this.died = { server: server.name, error };
     }
     return block;

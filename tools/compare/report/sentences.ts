@@ -80,7 +80,9 @@ export function describeOpenQuestion(
   );
   const lead = ({ name, gain }: (typeof open)[number]): number =>
     (gain.rival - gain.candidate) / marginOf(name, gain.rival);
-  const [first] = open.sort((one, other) => lead(other) - lead(one));
+  // A gain in errors matters most, even if noise gives a latency the larger lead.
+  const savesErrors = (one: (typeof open)[number]): number => Number(one.name === 'errors' && lead(one) > 1);
+  const [first] = open.sort((one, other) => savesErrors(other) - savesErrors(one) || lead(other) - lead(one));
   if (first === undefined) return undefined;
   const { strategy, name, gain } = first;
   const interval = isInformative(gain)

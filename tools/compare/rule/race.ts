@@ -99,7 +99,10 @@ function chooseRunners(
   if (leader !== undefined) {
     const byBlocks = (one: string, other: string): number =>
       blocksOf(rounds, one).length - blocksOf(rounds, other).length;
-    const guests = rounds.length % guestEveryRounds === 0 ? having('open', 'better').filter((name) => name !== leader) : [];
+    const guests =
+      rounds.length % guestEveryRounds === 0
+        ? having('open', 'better').filter((name) => name !== leader)
+        : [];
     return [baseline, leader, ...guests.sort(byBlocks).slice(0, 1)];
   }
   if (outcome === 'unknown') return [baseline, ...having('open')];

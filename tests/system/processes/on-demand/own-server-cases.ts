@@ -41,6 +41,16 @@ function python() {
   return { listen, close: () => child.kill() };
 }
 
+/** Answers 429 beyond `limit` requests in a second. */
+function limited(limit) {
+  let times = [];
+  const status = () => {
+    times = times.filter((atMs) => atMs > performance.now() - 1_000);
+    return times.length < limit && times.push(performance.now()) ? 200 : 429;
+  };
+  return server(20, { workers: 8, status });
+}
+
 const paths = (count) => Array.from({ length: count }, (_, index) => `/item/${index}`);
 const mixed = (factor) => server((url) => factor * (url === '/slow' ? 250 : 5), { workers: 8 });
 
@@ -88,6 +98,21 @@ export const cases = {
     servers: () => [server(10), server(10), server(40)],
     options: [],
     busyLoops: 2,
+    right: relieving,
+  },
+  'one server fails fast': {
+    servers: () => [server(30), server(30), server(3, { status: () => (Math.random() < 0.3 ? 500 : 200) })],
+    options: [],
+    right: retrying,
+  },
+  'one server limits its rate': {
+    servers: () => [100, 100, 30].map(limited),
+    options: ['--rate', '150'],
+    right: [...retrying, 'weighted', 'weighted-least-conn'],
+  },
+  'a rate that buries one server': {
+    servers: () => [server(20), server(400)],
+    options: ['--rate', '100'],
     right: relieving,
   },
   'equal servers': {

@@ -21,3 +21,9 @@ test.each([
 ])('a path is refused before the run: %s', (message, files) => {
   expect(() => prepareOutputFiles(files)).toThrow(message);
 });
+
+test('refuses a report that would replace a file that the command reads', () => {
+  expect(() => prepareOutputFiles({ log: './access.log' }, { requests: 'access.log' })).toThrow(
+    '--requests and --log name the same file',
+  );
+});

@@ -15,9 +15,15 @@ const causes: Readonly<Record<string, string>> = {
  * Checks before a run that its reports can be saved, and creates their folders. Existing files keep their content.
  *
  * @param files the path of each option, by its name
+ * @param inputs the files that the command reads, which no report may replace
  */
-export function prepareOutputFiles(files: Readonly<Record<string, string | undefined>>): void {
+export function prepareOutputFiles(
+  files: Readonly<Record<string, string | undefined>>,
+  inputs: Readonly<Record<string, string | readonly string[] | undefined>> = {},
+): void {
   const optionsByPath = new Map<string, string>();
+  for (const [option, paths = []] of Object.entries(inputs))
+    for (const path of [paths].flat()) optionsByPath.set(resolve(path), option);
   for (const [option, file] of Object.entries(files)) {
     if (file === undefined) continue;
     const other = optionsByPath.get(resolve(file));

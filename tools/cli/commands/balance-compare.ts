@@ -130,7 +130,7 @@ async function compare(options: CompareOptions, command: Command): Promise<void>
     isGiven('rate') ? options.rate : undefined,
     isGiven('strategies') ? options.strategies : undefined,
   ];
-  prepareOutputFiles({ html });
+  prepareOutputFiles({ html }, { requests: options.requests, candidate: options.candidate });
   const date = new Date().toISOString();
   showStatus('reading the files');
   const plan = await planOwnServers({ ...options, rate, strategies }).finally(clearStatus);

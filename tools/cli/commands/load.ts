@@ -212,7 +212,7 @@ const maxPreparationMs = 120_000;
 
 async function searchCapacity(options: LoadCommandOptions): Promise<void> {
   const { html, strategy, workers, inCluster, p99: maxP99Ms = defaultMaxP99Ms } = options;
-  prepareOutputFiles({ html });
+  prepareOutputFiles({ html }, { requests: options.requests });
   const shop = await findServer(options);
   const capacity = await withCleanup(async (cleanup) => {
     const send = chooseSenders(options, cleanup);
@@ -247,7 +247,7 @@ async function load(options: LoadCommandOptions): Promise<void> {
   const emit: Emit = options.events ? newEventOutput() : () => undefined;
   const { csv, log, html } = options;
   try {
-    prepareOutputFiles({ csv, log, html });
+    prepareOutputFiles({ csv, log, html }, { requests: options.requests });
     const shop = await findServer(options);
     const [result, versions] = await withVersions(shop, () =>
       withCleanup((cleanup) => measure(shop, options, cleanup, emit)),

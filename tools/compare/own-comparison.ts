@@ -72,6 +72,8 @@ const maxBackOffs = 3;
 const minRequestsPerBlock = 30;
 /** With more late requests, the load is no longer the load of the schedule. */
 export const maxLateShare = 0.25;
+/** A load tester that needs a smaller share of a core is late because of other programs, and a lower rate would not help. */
+const minBusyShare = 0.2;
 const retriedStatuses = [429, 500, 502, 503, 504];
 
 export class OwnComparison {
@@ -217,6 +219,7 @@ export class OwnComparison {
     let found: Pick<Measurements, 'rate' | 'lowered'> = { rate: from };
     const findLimit = async (): Promise<'servers' | 'load-tester' | undefined> => {
       this.report(`trying ${found.rate} requests/s`);
+      const [beganAtMs, usageBefore] = [performance.now(), process.cpuUsage()];
       // This candidate never takes a server out, so its errors are the servers' own.
       const block = await this.sendAt(
         this.derive('least-conn-retry'),
@@ -225,7 +228,9 @@ export class OwnComparison {
         undefined,
         200 + usualMs,
       );
-      if (block.late > maxLateShare * block.requests) return 'load-tester';
+      const { user, system } = process.cpuUsage(usageBefore);
+      const isBusy = (user + system) / 1_000 > minBusyShare * (performance.now() - beganAtMs);
+      if (isBusy && block.late > maxLateShare * block.requests) return 'load-tester';
       return isRejecting(block) || percentileOf([block], 0.5) > 3 * usualMs + 30 ? 'servers' : undefined;
     };
     for (let backOffs = 0; backOffs < maxBackOffs; backOffs++) {

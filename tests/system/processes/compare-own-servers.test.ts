@@ -36,9 +36,10 @@ const log = [
 const shopStatus = (url) => (url === '/old' ? 302 : 200);
 
 test("a candidate beats the user's block on the user's log, and works in a configuration with its own headers", async () => {
-  const servers = [5, 200].map((ms) =>
-    Object.assign(new OwnServer(() => ms), { workers: 100, status: shopStatus }),
-  );
+  // Errors decide, and one server fails exactly every second request. So no timing can change the winner.
+  let count = 0;
+  const failing = (url) => (++count % 2 === 0 ? 503 : shopStatus(url));
+  const servers = [shopStatus, failing].map((status) => Object.assign(new OwnServer(5), { status }));
   const addresses = await Promise.all(servers.map(async (server) => new URL(await server.listen()).host));
   const mine = save(
     'mine.conf',
@@ -55,11 +56,11 @@ test("a candidate beats the user's block on the user's log, and works in a confi
   ];
   const rounds = [
     '--strategies',
-    'least-conn',
+    'retry',
     '--rate',
     '100',
     '--rounds',
-    '8',
+    '6',
     '--seconds',
     '1',
     '--timeout',
@@ -74,13 +75,13 @@ test("a candidate beats the user's block on the user's log, and works in a confi
       0,
       {
         outcome: 'better',
-        winners: ['least-conn'],
+        winners: ['retry'],
         baseline: 'mine.conf',
         requestCounts: { leftOut: { writes: 1 } },
       },
     ]);
     const [best] = result.strategies;
-    expect([best.errors, best.duel.gains.mean.low > 0]).toEqual([0, true]);
+    expect([best.errors, best.duel.gains.errors.low > 0]).toEqual([0, true]);
     expect(best.paths.map(({ name }) => name)).toEqual(['GET /items/*', 'HEAD /old']);
     expect(servers.flatMap(({ requests }) => requests).filter(({ method }) => method === 'DELETE')).toEqual(
       [],

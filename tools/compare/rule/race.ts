@@ -42,7 +42,7 @@ export interface Race<Measured extends Block> extends Judgement {
 export const defaultBudgetMs = 180_000;
 /** Each candidate runs this often before it may pause. Two rounds must do if they have taken a third of the time. */
 const screeningRounds = 4;
-/** A further candidate runs this often beside the leader, in case its first blocks were unlucky. */
+/** A further candidate runs this often beside the leader, in case its first blocks were unlucky. Bursts are too rare to share. */
 const guestEveryRounds = 3;
 /** No race ends within this share of its time, because a stall or a burst of errors needs time to occur. */
 const minTimeShare = 1 / 3;
@@ -51,7 +51,7 @@ const growth = { everyRounds: 3, maxFactor: 5 } as const;
 /** A request that takes this many times the p99, and this much longer, hints at a stall that the baseline has missed. */
 const spike = { factor: 5, minMs: 200 } as const;
 /** A burst of errors that spans several blocks gives several comparisons. A stall cannot, because its block awaits its end. */
-const factorForBursts = 0.5;
+const factorForBursts = 0.3;
 /** `newPicker()` and the schedule use the numbers below. */
 const purposes = { order: 5, length: 6 } as const;
 
@@ -100,7 +100,7 @@ function chooseRunners(
     const byBlocks = (one: string, other: string): number =>
       blocksOf(rounds, one).length - blocksOf(rounds, other).length;
     const guests =
-      rounds.length % guestEveryRounds === 0
+      rounds.length % guestEveryRounds === 0 && !hasBursts(rounds)
         ? having('open', 'better').filter((name) => name !== leader)
         : [];
     return [baseline, leader, ...guests.sort(byBlocks).slice(0, 1)];

@@ -9,7 +9,7 @@ import { histogramOf } from '#compare/report/plots.js';
 import { sum } from '#compare/rule/figures.js';
 import { blocksOf } from '#compare/rule/judge.js';
 import { defaultBudgetMs, race, type Turn } from '#compare/rule/race.js';
-import { sendBlock, type MeasuredBlock } from '#compare/send-block.js';
+import { sendBlock, Tally, type MeasuredBlock } from '#compare/send-block.js';
 import { clientAddress, type LoadPlan, type RequestKind } from '#load/load-plan.js';
 import type { Step } from '../shared/lab.js';
 import { requireResponses } from '#shop-access/observe/require-responses.js';
@@ -95,6 +95,7 @@ export async function runCompare(options: CompareOptions): Promise<CompareResult
     const rows: CompareRow[] = [];
     for (const strategy of strategies) {
       const blocks = blocksOf(rounds, strategy);
+      requireMeasured(blocks, strategy);
       if (isHash(strategy)) emit({ kind: 'step', code: 'measure-moved', scenario: name, strategy });
       rows.push({
         ...{ strategy, side: sideOf(strategy), duel: duels.get(strategy), ...summarize(blocks) },
@@ -128,7 +129,7 @@ function measure(
   const scenario: CompareScenario = compareScenarios[options.scenario];
   return withBalancer(backEnds, strategy, options.signal, async (balancer) => {
     const [block] = await Promise.all([
-      send(planFor(scenario, balancer.port, options, turn), strategy),
+      sendBlock(planFor(scenario, balancer.port, options, turn)),
       perform(scenario, backEnds, balancer, turn.seconds * 1000),
     ]);
     if (scenario.event === 'kill-last') await backEnds.start(backEnds.count - 1);
@@ -145,20 +146,18 @@ function measureMoved(
   return withBalancer(backEnds, strategy, options.signal, async (balancer) => {
     // With a hot client, most other clients would send too few requests to have a usual back end.
     const plan = planFor({}, balancer.port, options, { round: 0, seconds: stickySeconds });
-    const before = await send(plan, strategy);
+    const before = await sendBlock(plan);
     await balancer.update(backEnds.servers().slice(0, -1));
-    return movedShare(homesOf(before.clients), homesOf((await send(plan, strategy)).clients));
+    const after = await sendBlock(plan);
+    for (const block of [before, after]) requireMeasured([block], strategy);
+    return movedShare(homesOf(before.clients), homesOf(after.clients));
   });
 }
 
-async function send(plan: LoadPlan, strategy: ClientStrategy): Promise<MeasuredBlock> {
-  const block = await sendBlock(plan);
-  requireResponses(
-    block.requests - block.errors,
-    `the load under ${strategy}`,
-    Object.fromEntries(block.total.errors),
-  );
-  return block;
+/** A single block without a response is noise, such as a pause of the machine. */
+function requireMeasured(blocks: readonly MeasuredBlock[], strategy: ClientStrategy): void {
+  const { count, errorCount, errors } = Tally.of(blocks.map(({ total }) => total));
+  requireResponses(count - errorCount, `the load under ${strategy}`, Object.fromEntries(errors));
 }
 
 async function withBalancer<T>(

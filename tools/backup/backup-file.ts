@@ -135,7 +135,7 @@ function percentOf(total: number, report: Report): (bytes: number) => void {
 }
 
 const damaged = (name: string): Failure =>
-  new Failure(`${name} is cut off or altered: its content does not match its checksums.`);
+  new Failure(`${name} is cut off or altered: its content does not match its checksums. Use another copy.`);
 
 function explainGzipError(name: string): (error: unknown) => never {
   return (error) => {
@@ -201,7 +201,7 @@ export async function readBaseBackup(path: string, bytes: number, report: Report
   const archive = archiveAt(path, 0, bytes);
   const checkStart = (start: Buffer): void => {
     if (!start.toString('latin1', 0, 13).startsWith('backup_label\0'))
-      throw new Failure(`${path} is a compressed file, but no backup of a shop.`);
+      throw new Failure(`${path} is a compressed file, but no backup of a shop. If you have compressed a backup, unpack it first.`);
   };
   const { unpackedBytes } = await measure(archive, percentOf(bytes, report), checkStart).catch(
     explainGzipError(path),

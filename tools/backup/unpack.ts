@@ -25,8 +25,8 @@ export async function requireSpace(shell: Shell, folder: string, dataBytes: numb
   const [free, needed] = [Number.parseInt(freeKib) * 1024, dataBytes + spareBytes];
   if (free < needed)
     throw new Failure(
-      `${shell.name}: the restore needs ${mebibytes(needed)} in ${folder}, and ${mebibytes(free)} are free. ` +
-        'Free some space. Folders named aside-* there have data that earlier restores or failovers have set aside.',
+      `On ${shell.name}, the restore needs ${mebibytes(needed)} in ${folder}, and ${mebibytes(free)} are free. ` +
+        'Free some space. Any folder named aside-* there has data that an earlier restore or failover has set aside.',
     );
 }
 

@@ -11,13 +11,17 @@ import { Failure } from '#client/failure.js';
 export async function confirm(yes: true | undefined, purpose: string, otherwise: string): Promise<void> {
   if (yes) return;
   if (!process.stdin.isTTY) throw new Failure(`${otherwise} Add --yes to ${purpose}.`);
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  // The terminal edits the line itself, because this program's output shows readline's control characters as text.
+  const terminal = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
   // Ctrl-C and Ctrl-D close the terminal without an answer.
+  const close = (): void => terminal.close();
+  process.once('SIGINT', close);
   const closed = new Promise<string>((resolve) => terminal.once('close', () => resolve('')));
   const answer = await Promise.race([
     terminal.question(`Type "yes" to ${purpose}: `).catch(() => ''),
     closed,
   ]);
-  terminal.close();
+  process.off('SIGINT', close);
+  close();
   if (answer.trim() !== 'yes') throw new Failure(otherwise);
 }

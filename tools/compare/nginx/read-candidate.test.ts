@@ -88,6 +88,8 @@ test.each([
   ['upstream app { server 127.0.0.1:3001;', 'a } is missing'],
   ['proxy_set_header Connection “”;', 'curly quote'],
   ['# nothing', 'neither an upstream'],
+  ['user www-data; http { include sites-enabled/*; }', 'Name the file of your site'],
+  ['least_conn; server 127.0.0.1:3001;', 'into upstream backend'],
 ])('refuses %j', (text, cause) => expect(() => read(text)).toThrow(cause));
 
 test.each(['a; access_log /tmp/a', 'a" b', 'a\\', '\\"; }', '#', '', '${a}b', '~^\\d+$'])(

@@ -90,11 +90,13 @@ function toCandidate(
   const place = placeOf(around.at(-1));
   // Loose lines beside the upstream are meant for the location, unless they stand in a whole http block.
   const isLoose = (one: Directive): boolean => around.length === 1 && one.block === undefined;
-  for (const one of place?.block ?? top.filter(isLoose)) requireAllowed(one, inLocation);
   const own = withoutLoneConnection(inherit(around), place);
-  const maps = named('map').map(({ directive }) => checkMap(directive));
   if (upstream === undefined && own.length === 0)
-    throw new ConfigProblem('it has neither an upstream block nor a proxy_ directive');
+    throw new ConfigProblem(
+      'it has neither an upstream block nor a proxy_ directive. Name the file of your site, or put its servers into upstream backend { … }',
+    );
+  for (const one of place?.block ?? top.filter(isLoose)) requireAllowed(one, inLocation);
+  const maps = named('map').map(({ directive }) => checkMap(directive));
   const completing =
     pass === undefined ? usual.location.filter((one) => !own.map(nameOf).includes(nameOf(one))) : [];
   const location = [...completing, ...own].map((one) =>
@@ -142,7 +144,7 @@ function requireAllowed(directive: Directive, allowed: readonly string[]): void 
   const advice =
     name === 'include'
       ? 'Paste the lines of the included file instead'
-      : 'Remove it. docs/reference/comparing.md lists the directives of a candidate';
+      : 'Check its spelling, or remove it. docs/reference/comparing.md lists the directives of a candidate';
   throw new ConfigProblem(`a candidate may not use "${name.slice(0, 40)}" here. ${advice}`, directive.line);
 }
 
@@ -173,7 +175,7 @@ function checkUpstreamLine(directive: Directive, servers: readonly OwnServer[]):
   const unknown = parameters.find((word) => !serverParameter.test(word));
   if (unknown !== undefined)
     throw new ConfigProblem(
-      `a server of a candidate cannot have "${unknown}". Remove it, or add the missing semicolon`,
+      `a server of a candidate cannot have "${unknown}". Check its spelling and the semicolon before it, or remove it`,
       directive.line,
     );
   return { words: ['server', server.address, ...parameters] };

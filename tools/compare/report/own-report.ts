@@ -49,7 +49,7 @@ export function renderOwnReport(report: OwnReport, { race, beganAtMs }: Measurem
     ({ title, header, rows }) =>
       renderParagraph(title, 'dim') + renderHtmlTable(header, rows, (row) => rows[row]?.[1] === '✓ best'),
   );
-  const code = (text: string): string => `<pre class="block">${escapeHtml(text)}</pre>`;
+  const code = (text: string): string => `<pre class="block">${escapeHtml(withoutCredentials(text))}</pre>`;
   const advised = outcome === 'unknown' ? undefined : (winners[0] ?? baseline);
   const others = strategies.filter(({ strategy }) => strategy !== advised);
   const names = strategies.map(({ strategy }) => strategy);
@@ -78,6 +78,12 @@ export function renderOwnReport(report: OwnReport, { race, beganAtMs }: Measurem
         `<details><summary>The configuration of ${escapeHtml(row.strategy)}</summary>${code(describeConfiguration(row.strategy, row, report))}</details>`,
     ),
   ]);
+}
+
+/** A page gets shared, and a fixed header for the servers is often a key. Values without fixed text stay. */
+export function withoutCredentials(configuration: string): string {
+  const header = /^( *proxy_set_header (?!(?:host|connection|x-forwarded-\w+) )\S+) (?!(?:""|\$\w+);$).*$/gim;
+  return configuration.replace(header, '$1 …; # The terminal shows this value.');
 }
 
 /** The text is also a valid file for --candidate. */

@@ -73,7 +73,11 @@ function parseJson(line: string): ParsedRequest | Problem | undefined {
   const target = text('request_uri') ?? loggedTarget ?? text('path', 'url', 'uri');
   if (target === undefined) return { problem: 'it has no "path"' };
   const query = target.includes('?') ? undefined : text('args', 'query_string')?.replace(/^-$/, '');
-  const method = text('method', 'request_method') ?? loggedMethod;
+  // A log may have the method under any key, and a write must not count as a GET.
+  const method =
+    text('method', 'request_method') ??
+    loggedMethod ??
+    [...entries.keys()].map((name) => text(name)).find((value = '') => knownMethod.test(value.toUpperCase()));
   const body = entries.get('body') ?? undefined;
   if (method === undefined && body !== undefined) return { problem: 'it has a "body", but no "method"' };
   const request = toRequest(

@@ -54,6 +54,16 @@ test('reads a list of paths', async () => {
   ]);
 });
 
+test('finds the method of a JSON log under any key', async () => {
+  const lines = [
+    { http_method: 'DELETE', uri: '/users/7' },
+    { verb: 'post', uri: '/cart' },
+    { verb: 'GET', uri: '/a' },
+  ];
+  const { requests, counts } = await read(lines.map((line) => JSON.stringify(line)).join('\n'));
+  expect([requests.map(({ path }) => path), counts.leftOut.writes]).toEqual([['/a'], 2]);
+});
+
 test('reads JSON lines and an access log in JSON, and sends writes only if they are allowed', async () => {
   const lines = [
     { method: 'post', path: '/a', headers: { Cookie: 'a=1', 'Content-Length': '99' }, body: { b: 1 } },

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from './database-client.js';
 import type { ControlClient } from './control-client.js';
+import { probeMs } from './read-availability.js';
 import type { ProcessPulse } from '#contract/control/process-openapi.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 
@@ -33,9 +34,6 @@ const databaseStates: Record<DatabaseRole, InspectedProcess['state']> = {
   'old-primary': 'unready',
   unreachable: 'dead',
 };
-
-/** A request for the pulses makes the services probe the store. The next request after this time has the result. */
-const probeMs = 1_200;
 
 /** The planned processes of a shop, as the control plane, the database failover and the services see them. */
 export async function inspectRemoteShop({

@@ -2,6 +2,7 @@ import type { SynchronousMode } from '../choices.js';
 import type { Verb } from '../faults/disturbance.js';
 import type { MachineLoad, QuotaMethod } from '../machines.js';
 import type { Outcome } from './attempt-outcome.js';
+import type { ToldAvailability } from './availability.js';
 import type { Counts, LeaseState, NodeState } from './pulse.js';
 import type { RunState } from './runs.js';
 
@@ -36,6 +37,8 @@ export interface ShopNode {
    * because that process still sends its writes to this server.
    */
   readonly lease?: LeaseState;
+  /** Set for a primary that no replica follows, and for a replica that may not be promoted without another server. */
+  readonly waitsFor?: 'replica' | 'server';
   /** Synchronous mode of a PostgreSQL server's cluster. Absent while no database failover responds. */
   readonly synchronous?: SynchronousMode;
   /** Term of an active coordinator. */
@@ -70,6 +73,8 @@ export interface Frame {
   readonly calls: readonly NodeCalls[];
   /** Services that have called each other since the start of their processes, or declare it: `from` and `to`. */
   readonly links: ReadonlyArray<readonly [from: string, to: string]>;
+  /** Absent in a recording. */
+  readonly availability?: ToldAvailability;
 }
 
 /** An active fault. `Heal all` ends each of them, except the pause of a process in a container. */

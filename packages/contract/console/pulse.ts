@@ -73,6 +73,10 @@ export const pulseSchema = z.object({
    * Absent if there is no such server.
    */
   leases: z.record(z.string(), z.enum(leaseStates)).optional(),
+  /** The reason for which this process refuses writes, by the name of the cluster. Absent while it refuses none. */
+  refusals: z.record(z.string(), z.enum(['no-primary', 'no-synchronous-replica'])).optional(),
+  /** Set while this process reports an overload. */
+  overloaded: z.literal(true).optional(),
   /** Reads from the cache: hits and misses. */
   cacheReads: z.tuple([countSchema, countSchema]).optional(),
   /** Term of an active coordinator. */

@@ -1,6 +1,7 @@
 import { Body, Controller, Get, HttpCode, Optional, Post, Query, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
+import { sharedCluster } from '#contract/database/cluster-names.js';
 import { gateChangeSchema, type GateChange } from '#contract/gate.js';
 import { selfActionSchema, type Pulse, type SelfAction, type SelfReply } from '#contract/console/pulse.js';
 import { ProcessConfig } from '../config/process-config.js';
@@ -9,6 +10,7 @@ import { actOnSelf } from '../faults/self-actions.js';
 import { Health } from '../health/health.js';
 import { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
+import { Admission } from '../overload/admission.js';
 import { RestClients } from '../rest/rest-client.js';
 import { AdminGuard } from './admin-guard.js';
 import { Gate } from './gate.js';
@@ -24,6 +26,7 @@ export class OperationsController {
     private readonly logger: Logger,
     private readonly gate: Gate,
     private readonly rest: RestClients,
+    private readonly admission: Admission,
     @Optional() private readonly databases?: ContextDatabases,
   ) {}
 
@@ -60,7 +63,17 @@ export class OperationsController {
   @Get('pulse')
   pulse(): Pulse {
     const { name, version, canaryPercent } = this.config;
-    const pulse = { ...this.metrics.traffic.pulse(name), version, canaryPercent };
+    const refusals = (this.databases?.clusters ?? []).flatMap((database) => {
+      const refusal = database.refusal();
+      return refusal === undefined ? [] : [[database.cluster ?? sharedCluster, refusal] as const];
+    });
+    const pulse: Pulse = {
+      ...this.metrics.traffic.pulse(name),
+      version,
+      canaryPercent,
+      ...(refusals.length > 0 && { refusals: Object.fromEntries(refusals) }),
+      ...(this.admission.isOverloaded && { overloaded: true }),
+    };
     return requestFaults.isActive ? { ...pulse, disturbances: requestFaults.list(name) } : pulse;
   }
 

@@ -46,6 +46,7 @@ const suiteRows: Row[] = [
   ['crash/evolve-sequences', 15, 'crash/on-demand/evolve-sequences'],
   ['crash/evolve', 12, 'crash/on-demand/evolve\\.', '^kill-\\w+ before the switch'],
   ['crash/databases', 16, 'crash/on-demand/(separate|lost|stopped)'],
+  ['crash/availability', 12, 'crash/on-demand/availability'],
   ['crash/invariant-gauge', 14, 'crash/on-demand/invariant-gauge'],
   ['crash/on-demand', 9, 'crash/on-demand/'],
   ['crash/other', 7, 'crash/'],

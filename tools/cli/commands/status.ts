@@ -1,8 +1,13 @@
 import type { Command } from 'commander';
 
 import { describeAsynchronous, describeWaiting } from '#client/cluster-notices.js';
-import type { ControlClient } from '#client/control-client.js';
+import type { Cluster } from '#client/database-client.js';
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
+import { DirectProcesses } from '#client/processes-client.js';
+import { readAvailability } from '#client/read-availability.js';
+import { describeAvailability, withText } from '#contract/console/availability-text.js';
+import type { Availability } from '#contract/console/availability.js';
+import type { NodeState } from '#contract/console/pulse.js';
 import { describeVersion } from '#contract/canaries.js';
 import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#contract/machines.js';
 import { formatOffset } from '#input/clock-offset.js';
@@ -45,10 +50,47 @@ async function status(options: ShopOptions): Promise<void> {
 }
 
 /** Prints what endangers or stops the writes. A shop whose database failover does not respond gets no notice. */
-async function showClusterNotices({ database }: ControlClient, options: ShopOptions): Promise<void> {
-  const clusters = (await database.pollAll()) ?? [];
+function showClusterNotices(clusters: readonly Cluster[] | undefined = [], options: ShopOptions): void {
   for (const notice of [...clusters.flatMap(describeWaiting), ...describeAsynchronous(clusters)])
     process.stderr.write(`! ${withState(notice, options)}\n`);
+}
+
+/** The sentence follows the locale of the terminal, as the console follows the language of the browser. */
+function tellCustomers(availability: Availability): string {
+  const { locale } = new Intl.DateTimeFormat().resolvedOptions();
+  return `\n${describeAvailability(availability, locale.startsWith('zh') ? 'zh' : 'en')}\n`;
+}
+
+function customersAsJson(availability: Availability): object {
+  const { orders, pages, logIns, causes, text } = withText(availability);
+  return {
+    orders,
+    pages,
+    logIns,
+    causes: causes.map(({ code, parts }) => ({ code, parts })),
+    text,
+  };
+}
+
+/** Asks the processes at their own addresses, which works also while nginx is down. */
+function readLaunched(
+  { acts }: RunRecord,
+  { processes }: PlannedShop,
+  adminToken: string,
+  clusters: Promise<Cluster[] | undefined>,
+): Promise<Availability> {
+  const services = (acts?.targets ?? [])
+    .filter(({ kind }) => kind === 'service')
+    .map(({ name, service, port }) => ({ name, service, httpAddress: `127.0.0.1:${port}` }));
+  const stateOf = (name: string): string | undefined => processes.find((one) => one.name === name)?.state;
+  const absenceOf = (name: string): NodeState => (stateOf(name) === 'unready' ? 'silent' : 'down');
+  const nginx = stateOf('nginx') === 'ready' ? 'responding' : absenceOf('nginx');
+  return readAvailability({
+    processes: new DirectProcesses(services, adminToken),
+    clusters,
+    nginx: stateOf('nginx') === undefined ? undefined : nginx,
+    absenceOf,
+  });
 }
 
 async function showLaunched(options: ShopOptions): Promise<boolean> {
@@ -70,12 +112,17 @@ async function showLaunched(options: ShopOptions): Promise<boolean> {
     memoryBytes: 0,
   }));
   const shop = { ...found, processes: [...found.processes, ...missing] };
-  if (json) printJson(shop);
-  else process.stdout.write(record ? table(shop, record) : 'Nothing is running.\n');
+  const isServing = record?.phase === 'ready' && record.trouble === undefined && isAlive(record.launcher);
+  const launched = state && isServing ? findLaunchedShop(state.path) : undefined;
+  const clusters = Promise.resolve(launched?.control.database.pollAll());
+  if (!json) process.stdout.write(record ? table(shop, record) : 'Nothing is running.\n');
+  const availability =
+    launched && record && (await readLaunched(record, shop, launched.adminToken, clusters));
+  if (json) printJson({ ...shop, ...(availability && { customers: customersAsJson(availability) }) });
+  else if (availability) process.stdout.write(tellCustomers(availability));
   if (state && record && !isAlive(record.launcher))
     process.stderr.write(`\n! ${adviseWithoutLauncher(state)}\n`);
-  if (state && record?.phase === 'ready' && record.trouble === undefined && isAlive(record.launcher))
-    await showClusterNotices(findLaunchedShop(state.path).control, options);
+  showClusterNotices(await clusters, options);
   return record?.phase === 'ready' && shop.processes.every(isReady);
 }
 
@@ -89,20 +136,33 @@ function adviseWithoutLauncher(state: StateFolder): string {
 /** Process ids and memory are known on the machine of the shop only. */
 async function showRemote(options: ShopOptions): Promise<boolean> {
   const { url, control } = await findShop(options);
-  const processes = await inspectRemoteShop(control);
+  const clusters = control.database.pollAll();
+  // The list of the processes comes through the front door, and does not tell a crash from silence.
+  const reading = readAvailability({
+    processes: control.processes,
+    clusters,
+    nginx: 'responding',
+    absenceOf: () => 'down',
+  });
+  const processes = await inspectRemoteShop(control).catch(async (error: unknown) => {
+    if (!options.json) process.stdout.write(tellCustomers(await reading).trimStart());
+    throw error;
+  });
+  const availability = await reading;
   const shortWorkloads = options.release?.shortWorkloads ?? [];
   if (options.json) {
     const unknown = { pid: null, port: null, memoryBytes: null };
     const listed = processes.map((inspected) => ({ ...inspected, ...unknown }));
-    printJson({ stage: null, url, processes: listed, totalMemoryBytes: null });
+    const customers = customersAsJson(availability);
+    printJson({ stage: null, url, processes: listed, totalMemoryBytes: null, customers });
   } else {
     // The address of a tunnel into a cluster ends with this command.
     const place = options.release === undefined ? `at ${url}` : `${options.release.address} in Kubernetes`;
-    process.stdout.write(`${describeRemote(place, processes)}\n`);
+    process.stdout.write(`${describeRemote(place, processes)}\n${tellCustomers(availability)}`);
   }
   for (const { name, ready, wanted } of shortWorkloads)
     process.stderr.write(`! ${name} has ${ready} of ${wanted} pods ready.\n`);
-  await showClusterNotices(control, options);
+  showClusterNotices(await clusters, options);
   return processes.every(isReady) && shortWorkloads.length === 0;
 }
 

@@ -32,6 +32,8 @@ export interface ShopView {
   readonly hitPercent: number | undefined;
   /** Only of a shop whose launcher limits the CPU time of its machines. */
   readonly machines?: MachineLoads | undefined;
+  /** The outcomes that the simulated visitors have seen since the last frame. */
+  readonly visits?: Counts;
 }
 
 type Tally = readonly [success: number, failure: number, timeout: number];
@@ -150,11 +152,22 @@ function describeServer({ name, service, kind }: PlannedNode, view: ShopView): S
       ...server,
       ...(role !== undefined && role !== 'unreachable' && { role: role satisfies NodeRole }),
       ...(lease !== undefined && { lease }),
+      ...waitOf(role, cluster),
       ...(cluster !== undefined && { synchronous: cluster.synchronous }),
       ...(typeof member?.lagMs === 'number' && { lagMs: member.lagMs }),
       ...(kind === 'redis' && view.hitPercent !== undefined && { hitPercent: view.hitPercent }),
     },
   ];
+}
+
+function waitOf(role: string | undefined, cluster: Cluster | undefined): Pick<ShopNode, 'waitsFor'> {
+  if (cluster === undefined) return {};
+  const { primary, synchronous, synchronousReplicas, waiting } = cluster;
+  if (role === 'primary' && primary !== null && synchronous !== 'none' && synchronousReplicas === 0)
+    return { waitsFor: 'replica' };
+  return role === 'replica' && waiting !== undefined && waiting.servers.length > 0
+    ? { waitsFor: 'server' }
+    : {};
 }
 
 /**
@@ -176,7 +189,10 @@ function storeRole(name: string, { processes }: ShopView): NodeRole | undefined 
 }
 
 /** Requests of the visitors. Each process counts its own. nginx has passed them on, where it exists. */
-function publicCalls({ processes, nginx }: ShopView): NodeCalls[] {
+function publicCalls({ processes, nginx, visits }: ShopView): NodeCalls[] {
+  // No process hears of these requests, so only their senders can count them.
+  if (nginx !== undefined && nginx.state !== 'responding' && visits !== undefined)
+    return toCalls(visitors, nginx.name, [visits.success, visits.failure, visits.timeout]);
   const served = processes.map(({ name, before, now }) => ({
     name,
     tally: changeOf(before?.pulse, now?.pulse, ({ requests }) => requests),

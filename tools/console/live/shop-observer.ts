@@ -1,12 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '#client/database-client.js';
 import type { FaultList } from '#client/faults-client.js';
+import { withText } from '#contract/console/availability-text.js';
+import { deriveAvailability } from '#contract/console/availability.js';
 import type {
   ActiveFault,
   ConsoleCapability,
   ShopDescription,
   Surroundings,
 } from '#contract/console/live.js';
+import type { Counts } from '#contract/console/pulse.js';
 import type { PlannedNode, StagePlan } from '#contract/console/stage-plans.js';
 import type { Topology } from '#contract/control/schemas.js';
 import type { ListedDisturbance } from '#contract/faults/disturbance.js';
@@ -15,6 +18,7 @@ import type { ListedMembers } from '#contract/membership/listed-members.js';
 import type { OrderedPauses } from '../processes/ordered-pauses.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import { listFaults } from './active-faults.js';
+import { EarlierPulses, lastingStateOf } from './earlier-pulses.js';
 import type { LiveHub } from './live-hub.js';
 import { NamedClusters } from './named-clusters.js';
 import type { Observation } from './observed-process.js';
@@ -28,7 +32,7 @@ const frameEveryMs = 500;
 /** A frame does not wait longer for responses. Late ones are in the next frame. */
 const maxWaitMs = 150;
 const topologyEveryMs = 10_000;
-const clusterEveryMs = 2_000;
+const clusterEveryMs = 1_000;
 const machinesEveryMs = 900;
 const faultsEveryMs = 2_500;
 /** The launcher restarts a process within this time. Then the shop still runs. */
@@ -53,6 +57,8 @@ interface ObserverParts {
   /** Those that the launcher makes. */
   readonly listDisturbances: () => Promise<readonly ListedDisturbance[]>;
   readonly readMachines: () => Promise<MachineLoads | undefined>;
+  /** Returns the outcomes of the simulated visitors since the previous call. */
+  readonly takeVisits: () => Counts;
   readonly where: Surroundings;
   /** Without its launcher, the console can do less. */
   readonly can: () => readonly ConsoleCapability[];
@@ -68,6 +74,7 @@ export class ShopObserver {
   onReading: ((reading: ShopReading) => void) | undefined;
   private readonly end = new AbortController();
   private readonly servers = new ServerStates();
+  private readonly pulses = new EarlierPulses();
   private readonly topology: RepeatedRead<Topology>;
   private readonly clusters: RepeatedRead<Cluster[] | undefined>;
   private readonly faults: RepeatedRead<FaultList>;
@@ -85,7 +92,7 @@ export class ShopObserver {
   constructor(private readonly parts: ObserverParts) {
     const { control } = parts.shop;
     this.topology = new RepeatedRead(() => control.topology(), topologyEveryMs);
-    this.clusters = new RepeatedRead(() => control.database.pollAll(), clusterEveryMs);
+    this.clusters = new RepeatedRead(async () => this.processes?.readClusters(), clusterEveryMs);
     this.faults = new RepeatedRead(() => control.faults.list(), faultsEveryMs);
     this.disturbances = new RepeatedRead(parts.listDisturbances, 0);
     this.machines = new RepeatedRead(parts.readMachines, machinesEveryMs);
@@ -120,7 +127,11 @@ export class ShopObserver {
     const { signal } = this.end;
     for (;;) {
       const isWatched = hub.viewers > 0;
-      if (isWatched && !this.wasWatched) this.processes?.forget();
+      if (isWatched && !this.wasWatched) {
+        this.processes?.forget();
+        this.pulses.forget();
+        this.parts.takeVisits();
+      }
       // The next page would show this old state as the present one.
       if (!isWatched && this.wasWatched) hub.forget('frame');
       this.wasWatched = isWatched;
@@ -194,7 +205,7 @@ export class ShopObserver {
     this.namedClusters.learn(observed);
     const plannedServers = this.plannedServers.filter(({ kind }) => kind !== 'nginx');
     const names = plannedServers.map(({ name }) => name);
-    const frame = buildFrame({
+    const picture = buildFrame({
       atMs: Date.now(),
       topology,
       processes: observed,
@@ -205,7 +216,10 @@ export class ShopObserver {
       clusters,
       hitPercent: this.hits.add(observed),
       machines: this.machines.latest(),
+      visits: this.parts.takeVisits(),
     });
+    const reports = { nginx: nginx && lastingStateOf(nginx), processes: this.pulses.add(observed), clusters };
+    const frame = { ...picture, availability: withText(deriveAvailability(reports)) };
     // A page that connects later must not show old calls as new ones.
     hub.publish({ kind: 'frame', frame }, () => ({ kind: 'frame', frame: { ...frame, calls: [] } }));
     const ofProcesses = observed.flatMap(({ state, now }) =>

@@ -1,3 +1,6 @@
+import { ControlClient } from '#client/control-client.js';
+import type { Cluster } from '#client/database-client.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
 import { observerCorrelationId, pulseSchema } from '#contract/console/pulse.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { listedMembersSchema, type ListedMembers } from '#contract/membership/listed-members.js';
@@ -54,6 +57,16 @@ export class ShopProcesses {
       nginx: this.nginx?.observe(),
       members: controlPlane?.state === 'responding' ? this.latestMembers : undefined,
     };
+  }
+
+  /** Asks a database failover at its own address, which works also while nginx is down. */
+  async readClusters(): Promise<Cluster[] | undefined> {
+    const failover = this.topology.processes.find(
+      ({ service }, index) => service === 'database-failover' && this.all[index]?.state === 'responding',
+    );
+    if (failover === undefined) return undefined;
+    const client = new FrontDoorClient(`http://${failover.httpAddress}`, headers);
+    return new ControlClient(client, this.access.adminToken).database.pollAll();
   }
 
   /** Begins anew after a time without viewers. */

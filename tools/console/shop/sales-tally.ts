@@ -24,6 +24,7 @@ export class SalesTally {
   private lastFailureStage: number | undefined;
   private seconds: Second[] = [];
   private second = emptySecond();
+  private sinceFrame = emptySecond();
   private first: { order: FirstOrder; readonly read: () => Promise<Answer> } | undefined;
   private isReading = false;
 
@@ -34,11 +35,19 @@ export class SalesTally {
 
   countRequest(outcome: Outcome): void {
     this.second[outcome] += 1;
+    this.sinceFrame[outcome] += 1;
     this.knownStage = this.stage() ?? this.knownStage;
     if (outcome === 'success') return;
     this.failedRequests += 1;
     if ((this.knownStage ?? 0) >= firstBalancedStage) this.failedBehindBalancer += 1;
     this.lastFailureStage = this.knownStage;
+  }
+
+  /** Returns the outcomes of the simulated visitors since the previous call. */
+  takeOutcomes(): Readonly<Second> {
+    const outcomes = this.sinceFrame;
+    this.sinceFrame = emptySecond();
+    return outcomes;
   }
 
   countSimulatedOrder(): void {

@@ -4,6 +4,7 @@ import { FaultBar } from './fault-bar.js';
 import { Header } from './header.js';
 import { language, translations } from './language.js';
 import { evolveRun, isConnected, shop, stageSwitch } from './live.js';
+import { AvailabilityNotice } from '../parts/availability-notice.js';
 import { KeyHelp } from '../present/key-help.js';
 import { blacken, isBlack } from '../present/projector.js';
 import { screenName, screens } from './screens.js';
@@ -24,6 +25,9 @@ const texts = translations(
   },
 );
 
+/** The other screens break the shop on purpose, and tell their own story. */
+const explainedScreens: readonly string[] = ['', 'topology', 'talk'];
+
 export function App() {
   useSignalEffect(() => {
     const { dataset } = document.documentElement;
@@ -40,6 +44,7 @@ export function App() {
       {/* Topology and Load show the faults within their pictures. */}
       {name !== 'topology' && name !== 'load' && <FaultBar />}
       {isExported ? <SourceNote /> : <Notices />}
+      {explainedScreens.includes(name) && <AvailabilityNotice />}
       <KeyHelp />
       {isBlack.value && parameter('present') !== undefined && (
         <div class="black" onClick={() => blacken(false)} />

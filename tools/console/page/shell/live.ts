@@ -1,4 +1,5 @@
 import { computed, signal } from '@preact/signals';
+import type { ToldAvailability } from '#contract/console/availability.js';
 import type {
   ActiveFault,
   Frame,
@@ -26,6 +27,13 @@ export const queuedStage = signal<number | undefined>(undefined);
 
 /** False while the console or the shop does not respond. */
 export const canOrder = computed(() => isConnected.value && shop.value?.stage !== undefined);
+
+/** Undefined while the latest frame may be old, and while a change of the stage stops processes on purpose. */
+export const availability = computed((): ToldAvailability | undefined => {
+  const isSwitching = ['stopping', 'starting'].includes(stageSwitch.value?.state ?? '');
+  const isChanging = isSwitching || evolveRun.value?.state === 'running';
+  return canOrder.value && !isChanging ? frame.value?.availability : undefined;
+});
 
 /** The lab, load test or experiment in progress. */
 export const activeRun = computed(() =>

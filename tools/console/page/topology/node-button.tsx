@@ -3,7 +3,7 @@ import type { Outcome } from '#contract/console/attempt-outcome.js';
 import type { NodeState } from '#contract/console/pulse.js';
 import { busyPercent, isMachineFull } from '#contract/machines.js';
 import { setParameters } from '../shell/address.js';
-import { faults } from '../shell/live.js';
+import { availability, faults } from '../shell/live.js';
 import { networkTexts } from './action-texts.js';
 import { chosenGroup, toggleMember } from './chosen-group.js';
 import { shownStep } from './follow.js';
@@ -43,7 +43,8 @@ export function NodeButton({ node, place }: NodeButtonProps) {
     ({ from, to }) => to === name && (from === 'nginx' || from === visitors),
   );
   const role = leadingRoleOf(node);
-  const isNew = role !== undefined && takeovers.value.some((one) => one.name === name);
+  const isNew =
+    role !== undefined && node.waitsFor === undefined && takeovers.value.some((one) => one.name === name);
   // Nothing else shows these faults, since the process responds.
   const fault = faults.value.find(
     ({ verb = '', where }) => where === name && ['slow', 'fail', 'delay', 'cut', 'clock'].includes(verb),
@@ -62,9 +63,11 @@ export function NodeButton({ node, place }: NodeButtonProps) {
       class={`node ${markOfState[state]}${isActive ? ' active' : ''}${place?.isRow ? ' row' : ''}`}
       aria-pressed={isSelected || group?.others.includes(name) === true}
       data-node={name}
+      data-cause={availability.value?.causes.some(({ parts }) => parts.includes(name)) ? '' : undefined}
       data-side={side}
       data-state={state}
       data-lease={state === 'responding' ? lease : undefined}
+      data-waits={state === 'responding' ? node.waitsFor : undefined}
       data-disturbed={(fault ?? node.ejected) && ''}
       data-full={node.machine && state === 'responding' && isMachineFull(node.machine) ? '' : undefined}
       title={node.machine && describeMachine(node.machine)}

@@ -43,6 +43,7 @@ export const texts = translations(
     },
     lag: (time: string) => `replica, lag ${time}`,
     leaseExpired: 'no lease, refuses writes',
+    waitsFor: { replica: 'primary, no replica', server: 'may lack orders' },
     database: (name: string) => `${name} DB`,
     modes: { none: 'async', flush: 'sync: flush', remote_apply: 'sync: apply' },
     sides: 'sides of the partition',
@@ -109,6 +110,7 @@ export const texts = translations(
     },
     lag: (time: string) => `副本，落后 ${time}`,
     leaseExpired: '租约过期，拒绝写入',
+    waitsFor: { replica: '主库，等待副本', server: '副本，可能缺订单' },
     database: (name: string) => `${name} 库`,
     modes: { none: '异步', flush: '同步：flush', remote_apply: '同步：apply' },
     sides: '网络分区的各侧',
@@ -158,6 +160,7 @@ export function describeNode(
   if (state === 'down') return t.down(duration(silentMs));
   if (state === 'silent') return t.silent(duration(silentMs));
   if (node.lease === 'expired') return t.leaseExpired;
+  if (node.waitsFor !== undefined) return t.waitsFor[node.waitsFor];
   if (node.ejected) return t.ejected;
   if (fault !== undefined) return role === undefined ? fault : `${t.roles[role]} · ${fault}`;
   if (node.draining === true) return t.drained;

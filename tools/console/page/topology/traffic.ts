@@ -2,7 +2,7 @@ import { computed, effect, signal } from '@preact/signals';
 import { parameter } from '../shell/address.js';
 import { faults, frame, shop } from '../shell/live.js';
 import { findSides } from './sides.js';
-import { followLeaders, recentTakeovers, type Leaders } from './takeovers.js';
+import { followLeaders, leadingRoleOf, recentTakeovers, type Leaders } from './takeovers.js';
 import { addFrame, noTraffic, type TrafficCounts } from './traffic-counts.js';
 
 /** Name of the process that an operator has chosen. It stays chosen while frames arrive. */
@@ -12,7 +12,12 @@ export const selectedName = computed(() => parameter('select'));
 export const traffic = signal<TrafficCounts>(noTraffic);
 
 const leaders = signal<Leaders>(new Map());
-export const takeovers = computed(() => recentTakeovers(leaders.value, frame.value?.atMs ?? 0));
+/** The recent takeovers whose winner still leads. */
+export const takeovers = computed(() => {
+  const { nodes = [], atMs = 0 } = frame.value ?? {};
+  const leading = nodes.filter((node) => leadingRoleOf(node) !== undefined).map(({ name }) => name);
+  return recentTakeovers(leaders.value, atMs).filter(({ name }) => leading.includes(name));
+});
 
 const stage = computed(() => shop.value?.stage);
 

@@ -1,4 +1,5 @@
 import type { CallOutcome, ProtocolEvent, What } from './protocol-event.js';
+import { endOf } from './transaction-end.js';
 
 /** The lane of the person who orders. */
 export const customer = 'customer';
@@ -82,11 +83,12 @@ export interface Timeout {
 /** Returns undefined unless the customer's first call ended in a timeout. */
 export function timeoutOf(events: readonly ProtocolEvent[]): Timeout | undefined {
   const ordered = [...events].sort((a, b) => a.atUs - b.atUs);
-  const sinceStartMs = ({ atUs }: ProtocolEvent): number => (atUs - (ordered[0]?.atUs ?? 0)) / 1000;
+  const sinceStartMs = ({ atUs }: Pick<ProtocolEvent, 'atUs'>): number =>
+    (atUs - (ordered[0]?.atUs ?? 0)) / 1000;
   const [timeout, later] = ordered.filter(({ what }) => what.kind === 'knows');
   if (timeout === undefined) return undefined;
-  const end = ordered.find(({ what }) => what.kind === 'ended');
-  const outcome = end?.what.kind === 'ended' ? outcomeOfCode(end.what.outcome) : undefined;
+  const end = endOf(ordered);
+  const outcome = end && outcomeOfCode(end.outcome);
   return {
     waitedMs: sinceStartMs(timeout),
     found: later?.what.kind === 'knows' ? later.what.outcome : undefined,

@@ -1,5 +1,6 @@
 import { holdsOf, missingProcesses } from './measure.js';
 import type { ProtocolEvent } from './protocol-event.js';
+import { endOf } from './transaction-end.js';
 
 /** The next expected step of a transaction. */
 export type Unrest =
@@ -17,7 +18,7 @@ const wakeUpMs = 700;
  * @param pauseMs duration of a pause by a fault
  */
 export function unrest(events: readonly ProtocolEvent[], pauseMs: number, nowUs: number): Unrest | undefined {
-  if (!events.some(({ what }) => what.kind === 'ended')) return { code: 'wait-for-end' };
+  if (endOf(events) === undefined) return { code: 'wait-for-end' };
   const missing = missingProcesses(events);
   if (missing.length > 0) return { code: 'wait-for-processes', processes: missing };
   const held = holdsOf(events).filter(({ end }) => end === undefined);

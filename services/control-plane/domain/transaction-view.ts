@@ -1,4 +1,5 @@
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
+import { endOf, lacksProtocol } from '#protocols/trace/transaction-end.js';
 
 interface LogEntry {
   readonly kind: string;
@@ -15,15 +16,13 @@ export function outcomeOf(
   // 3PC: if all participants were ready, the outcome is commit, even without a record of the decision.
   if (kinds.has('pre-commit') && kinds.has('end')) return 'committed';
   // Without a log, the coordinator's events give the outcome.
-  for (const { what } of events) {
-    if (what.kind === 'ended') return what.outcome.startsWith('committed') ? 'committed' : 'aborted';
-  }
-  return undefined;
+  const end = endOf(events);
+  return end && (end.outcome.startsWith('committed') ? 'committed' : 'aborted');
 }
 
 /** `logged`: protocol from the transaction log, empty if the log does not contain the transaction. */
 export function protocolOf(logged: string | undefined, events: readonly ProtocolEvent[]): string | undefined {
   if (logged !== undefined && logged !== '') return logged;
   for (const { what } of events) if (what.kind === 'began') return what.protocol;
-  return undefined;
+  return lacksProtocol(events) ? 'none' : undefined;
 }

@@ -6,6 +6,7 @@ import { Customer, orderSchema, plentifulProducts } from '../e2e/shop-client.js'
 import { startBrowser } from './browser.js';
 import { describeLoad } from './describe-load.js';
 import { describeMatrix } from './describe-matrix.js';
+import { describeOutage } from './describe-outage.js';
 import { describeOutcomeCards } from './describe-outcome-cards.js';
 import { describeRemoteControl } from './describe-remote-control.js';
 import { describeScreens, type Appearance } from './describe-screens.js';
@@ -73,6 +74,7 @@ export function describeConsole(
     describeOpeningTraffic(() => underTest);
     describeOutcomeCards(() => underTest, cause !== undefined);
     if (cause !== undefined) describeTimeout(() => underTest, cause);
+    if (hasBalancing) describeOutage(() => underTest);
   });
 }
 

@@ -97,7 +97,7 @@ function describeImpatientBuyer(console: () => ConsoleUnderTest): void {
       keys.add(route.request().postDataJSON().key);
       await (isConnected ? route.continue() : route.abort());
     });
-    for (const name of ['Buy for', 'Buy for', 'orders at once']) {
+    for (const name of ['Buy for', 'Buy for', 'Retry open order']) {
       await page.getByRole('button', { name }).click();
       await page.locator('.card.timeout').getByText('The page retries with the same key').waitFor();
     }

@@ -99,13 +99,13 @@ function describeOwnTalk(console: () => ConsoleUnderTest): void {
       await notes.getByText('step 1 of 3').waitFor();
       const { page } = await speaker.openedWindow(() => notes.keyboard.press('F5'));
       await page.locator('.grow-title').waitFor();
-      // The wait for a slide has a time limit, which a busy machine must not reach.
+      // The test decides how long the slide loads.
       await page.clock.install();
       await page.clock.pauseAt(Date.now() + 60_000);
       const loading = new Promise<Route>((resolve) => void page.route(/shop-screen-.*\.js/, resolve));
       await page.keyboard.press('PageDown');
       await page.waitForURL(/press=check/);
-      await page.clock.runFor(500);
+      await page.clock.runFor(10_000);
       await page.keyboard.press('PageDown');
       await page.clock.resume();
       await (await loading).continue();

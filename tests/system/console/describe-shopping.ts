@@ -43,12 +43,16 @@ export function describeShopping(console: () => ConsoleUnderTest, hasCoordinator
     await page.getByRole('button', { name: 'One Moon Lamp less' }).click();
   });
 
-  itIf(hasCoordinator)('refuses the protocol none to a visitor', async () => {
+  itIf(hasCoordinator)('offers a visitor only the safe protocols', async () => {
     const visitor = await console().openPage('/?lang=en&protocol=none');
-    await visitor.page.getByRole('button', { name: 'Buy for' }).click();
-    const card = visitor.page.locator('[data-outcome=failure]');
-    await card.waitFor();
-    expect(await card.innerText()).toMatch(/Only the operator may choose this protocol.*\s+HTTP 403/);
+    const choice = visitor.page.getByLabel('Commit protocol');
+    expect(await choice.inputValue()).toBe('');
+    expect((await choice.locator('option').allInnerTexts()).sort()).toEqual([
+      '2pc',
+      'default',
+      'saga',
+      'tcc',
+    ]);
     await visitor.close();
   });
 

@@ -30,6 +30,7 @@ export function LabPage({ kind }: { readonly kind: RunKind }) {
   const needsRecording = parameter('press') === 'run' && (isExported || reasonAgainst(kind) !== undefined);
   const play = (): void => setParameters({ recording: '', press: undefined });
   useCue(hasRecording(kind.id) && recorded === undefined && (isLive ? holdPage : needsRecording && play));
+  useCue(recorded?.skip ?? false);
   return (
     <div class="lab">
       <LabHeader {...t} />

@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 import type { RunState } from '#contract/console/runs.js';
 import { useElapsedMs, type RecordingReason } from '../parts/recording.js';
 import cap from '../recorded/cap.json' with { type: 'json' };
@@ -16,6 +17,8 @@ interface RecordedRun {
   /** With the events up to now. */
   readonly run: RunState;
   readonly reason: RecordingReason;
+  /** Shows the end of the recording at once. Undefined at its end. */
+  readonly skip: (() => void) | undefined;
 }
 
 /** The recording of a lab, if the address asks for it. In a presentation also if the live run fails or is slow. */
@@ -25,9 +28,14 @@ export function useRecordedRun(lab: string): RecordedRun | undefined {
   const isSlow = useElapsedMs(live !== undefined && isActive(live), maxRunMs) >= maxRunMs;
   const reason = reasonFor(live, isSlow);
   const isShown = reason !== undefined && recorded !== undefined;
-  const atMs = useElapsedMs(isShown, recorded?.events.at(-1)?.atMs ?? 0);
+  const endMs = recorded?.events.at(-1)?.atMs ?? 0;
+  const elapsedMs = useElapsedMs(isShown, endMs);
+  const [isSkipped, setSkipped] = useState(false);
+  useEffect(() => setSkipped(false), [isShown]);
   if (!isShown) return undefined;
-  return { reason, run: { ...recorded, events: recorded.events.filter((event) => event.atMs <= atMs) } };
+  const atMs = isSkipped ? endMs : elapsedMs;
+  const events = recorded.events.filter((event) => event.atMs <= atMs);
+  return { reason, run: { ...recorded, events }, skip: atMs < endMs ? () => setSkipped(true) : undefined };
 }
 
 function reasonFor(live: RunState | undefined, isSlow: boolean): RecordingReason | undefined {

@@ -5,6 +5,7 @@ import { brokenOf } from '../shell/invariants.js';
 import { translations } from '../shell/language.js';
 import type { AnyLabTexts } from '#labs/shared/texts/lab-texts.js';
 import { wordsOf } from '#rendering/code-as-words.js';
+import { OriginalText } from '../parts/original-text.js';
 
 const texts = translations(
   {
@@ -45,7 +46,7 @@ export function Verdicts({
       {run.state === 'stopped' && <p>{t.stopped}</p>}
       {run.state === 'failed' && verdicts.length === 0 && (
         <p class="not-ok">
-          {t.crashed} <code>{run.error}</code>
+          {t.crashed} <OriginalText text={run.error} />
         </p>
       )}
     </div>

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import type { FunctionComponent } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { translations } from '../shell/language.js';
+import { countAsPending } from '../shell/loading.js';
 
 const texts = translations(
   { loading: 'Loading …', failed: 'This part of the page did not load.', reload: 'Reload the page' },
@@ -20,7 +21,7 @@ export function lazy<Props extends object>(
     useEffect(() => {
       if (loaded.value !== undefined) return;
       hasFailed.value = false;
-      load().then(
+      countAsPending(load()).then(
         (component) => (loaded.value = component),
         () => (hasFailed.value = true),
       );

@@ -2,6 +2,8 @@ import { computed, effect, signal } from '@preact/signals';
 import { addressOf, navigate, parameter, path, setParameters } from '../shell/address.js';
 import { isExported } from '../shell/exported.js';
 import { language, type Language } from '../shell/language.js';
+import { shop } from '../shell/live.js';
+import { pendingLoads } from '../shell/loading.js';
 import { tabSignal } from './tab-signal.js';
 
 /** Messages between the window of the speaker and the one on the projector. They need no server. */
@@ -19,7 +21,10 @@ type Message =
 
 const projectorName = 'tristate-projector';
 const announceEveryMs = 500;
-const maxLoadingMs = 3_000;
+/** The wait for a promised cue after the slide has loaded. A shop that cannot run the slide's lab offers none. */
+const maxCueDelayMs = 3_000;
+/** A load that hangs must not stop the talk. */
+const maxLoadingMs = 60_000;
 
 const channel = new BroadcastChannel('tristate-talk');
 /** Browsers give each file an origin of its own, which no channel leaves. So an exported page writes to its other window. */
@@ -41,6 +46,7 @@ export const isInTalk = (): boolean =>
 export const cues = signal<readonly (() => void)[]>([]);
 /** True while a slide whose address promises a cue is loading. A quick second press would otherwise skip the slide. */
 const awaitsCue = signal(false);
+const isLoading = computed(() => pendingLoads.value > 0 || (!isExported && shop.value === undefined));
 const hasCue = computed(() => isProjector() && (cues.value.length > 0 || awaitsCue.value));
 /** In the speaker's window: true while the slide on the projector has a cue. */
 let projectorHasCue = false;
@@ -80,7 +86,8 @@ export function joinTalk(): void {
 
 function limitWaitForCue(): (() => void) | undefined {
   if (!awaitsCue.value) return undefined;
-  const timer = setTimeout(() => (awaitsCue.value = false), cues.value.length > 0 ? 0 : maxLoadingMs);
+  const waitMs = cues.value.length > 0 ? 0 : isLoading.value ? maxLoadingMs : maxCueDelayMs;
+  const timer = setTimeout(() => (awaitsCue.value = false), waitMs);
   return () => clearTimeout(timer);
 }
 

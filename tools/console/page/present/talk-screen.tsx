@@ -22,6 +22,8 @@ import {
   talk,
   talkNames,
 } from './talk.js';
+import { useLoad } from '../shell/loading.js';
+import { OriginalText } from '../parts/original-text.js';
 
 const texts = translations(
   {
@@ -76,8 +78,8 @@ export function Screen() {
   // A reload continues here.
   const name = builtInName.value;
   useEffect(() => setParameters({ talk: name, step: String(index + 1) }), [name, index]);
-  // A failure to load the recorded measurements is ignored: the speaker notes then omit the lines that quote them.
-  useEffect(() => void loadRecordingForSlides().catch(() => undefined), []);
+  // Without the recorded measurements, the speaker notes omit the lines that quote them.
+  useLoad(loadRecordingForSlides);
   // Keep the simulated visitors buying, so that the counter of confirmed orders rises whatever the projector shows.
   useTraffic(name === 'growth' && index > 1 && isOperator.value);
   const following = steps[index + 1];
@@ -157,7 +159,7 @@ function Needs() {
       )}
       {name === 'growth' && evolveRun.value?.state === 'failed' && (
         <p class="need" role="status">
-          {t.stepFailed} <code>{evolveRun.value.error}</code>
+          {t.stepFailed} <OriginalText text={evolveRun.value.error} />
         </p>
       )}
       {name === 'outcomes' && shop.value.stage !== 10 && (

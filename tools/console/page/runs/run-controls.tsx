@@ -16,6 +16,7 @@ import { ParameterForm, type ParameterNames } from './parameter-form.js';
 import { readFields, valuesOf } from './parameter-values.js';
 import { latestParameters, startRun, stopRun } from './run-store.js';
 import { isExported } from '../shell/exported.js';
+import { OriginalText } from '../parts/original-text.js';
 
 const texts = translations(
   {
@@ -146,7 +147,7 @@ const explained = ['validation-failed', 'run-in-progress'];
 function Problem({ error: { code, detail } }: { readonly error: ApiError }) {
   return (
     <>
-      {describeProblem(code)} {explained.includes(code) && detail !== '' && <code>{detail}</code>}
+      {describeProblem(code)} {explained.includes(code) && detail !== '' && <OriginalText text={detail} />}
     </>
   );
 }

@@ -4,6 +4,7 @@ import type { NewRun, RunState, RunSummary } from '#contract/console/runs.js';
 import { call } from '../shell/api.js';
 import { activeRun, run as liveRun, shop } from '../shell/live.js';
 import { isExported } from '../shell/exported.js';
+import { keepLoading } from '../shell/loading.js';
 
 /** Undefined until the console has described them. */
 export const kinds = signal<readonly RunKind[] | undefined>(undefined);
@@ -15,14 +16,11 @@ const loaded = signal<Readonly<Record<string, RunState>>>({});
 // The needs of labs depend on the stage.
 const stage = computed(() => shop.value?.stage);
 effect(() => {
-  if (shop.value === undefined && !isExported) return;
+  if (shop.value === undefined && !isExported) return undefined;
   void stage.value;
-  call<readonly RunKind[]>('GET', '/api/runs/kinds').then(
-    (read) => {
-      kinds.value = read;
-      kindsProblem.value = undefined;
-    },
-    (error: unknown) => (kindsProblem.value = codeOf(error)),
+  return keepLoading(
+    async () => (kinds.value = await call<readonly RunKind[]>('GET', '/api/runs/kinds')),
+    (code) => (kindsProblem.value = code),
   );
 });
 
@@ -30,9 +28,7 @@ effect(() => {
 const changed = computed(() => `${liveRun.value?.id} ${activeRun.value === undefined}`);
 effect(() => {
   void changed.value;
-  void call<readonly RunSummary[]>('GET', '/api/runs')
-    .then((read) => (summaries.value = read))
-    .catch(() => undefined);
+  return keepLoading(async () => (summaries.value = await call<readonly RunSummary[]>('GET', '/api/runs')));
 });
 
 /** A run with its events. Undefined until they are loaded. */
@@ -40,7 +36,7 @@ export function runOf(id: string | undefined): RunState | undefined {
   if (id === undefined) return undefined;
   if (liveRun.value?.id === id) return liveRun.value;
   const known = loaded.value[id];
-  if (known === undefined) void load(id);
+  if (known === undefined) load(id);
   return known;
 }
 
@@ -56,11 +52,13 @@ export function latestParameters(kind: string): RunSummary['parameters'] {
 
 const requested = new Set<string>();
 
-async function load(id: string): Promise<void> {
+function load(id: string): void {
   if (requested.has(id)) return;
   requested.add(id);
-  const run = await call<RunState>('GET', `/api/runs/${id}`).catch(() => undefined);
-  if (run !== undefined) loaded.value = { ...loaded.value, [id]: run };
+  keepLoading(async () => {
+    const run = await call<RunState>('GET', `/api/runs/${id}`);
+    loaded.value = { ...loaded.value, [id]: run };
+  });
 }
 
 export async function startRun(run: NewRun): Promise<void> {
@@ -69,8 +67,4 @@ export async function startRun(run: NewRun): Promise<void> {
 
 export async function stopRun(id: string): Promise<void> {
   await call<RunState>('DELETE', `/api/runs/${id}`);
-}
-
-function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : 'internal';
 }

@@ -31,6 +31,14 @@ export function changeQuantity(sku: string, by: number): void {
   setParameters({ basket: writeBasket({ ...basket.value, [sku]: (basket.value[sku] ?? 0) + by }) });
 }
 
+let begunLoads = 0;
+let shownLoad = 0;
+
+/** A slow response never replaces the response to a later request. */
 export async function loadProducts(): Promise<void> {
-  products.value = await call<Product[]>('GET', '/api/shop/products');
+  const load = (begunLoads += 1);
+  const read = await call<Product[]>('GET', '/api/shop/products');
+  if (load < shownLoad) return;
+  shownLoad = load;
+  products.value = read;
 }

@@ -1,7 +1,7 @@
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import { talkOrders } from '#contract/console/exported.js';
 import type { Attempt } from '#contract/console/shop.js';
-import { protocolNames, type ProtocolName } from '#contract/choices.js';
+import { isUnsafeProtocol, protocolNames, type ProtocolName } from '#contract/choices.js';
 import recordedAttempts from '../recorded/timeout.json' with { type: 'json' };
 import { parameter } from '../shell/address.js';
 import { isExported } from '../shell/exported.js';
@@ -46,7 +46,12 @@ function chooseTimeout(): Example['name'] {
   return shop.value?.stage === 10 ? 'lostResponse' : 'pause';
 }
 
+/** The shop refuses an unsafe protocol unless an operator asks for it. */
+export function offeredProtocols(): ProtocolName[] {
+  return protocolNames.filter((name) => isOperator.value || !isUnsafeProtocol(name));
+}
+
 /** Returns the commit protocol in the address. Only stage 10 has a choice. */
 export function chosenProtocol(): ProtocolName | undefined {
-  return protocolNames.find((name) => shop.value?.stage === 10 && name === parameter('protocol'));
+  return offeredProtocols().find((name) => shop.value?.stage === 10 && name === parameter('protocol'));
 }

@@ -3,7 +3,7 @@ import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { Outcome } from '#contract/console/attempt-outcome.js';
 import { OutcomeMark } from '../parts/outcome-mark.js';
-import { duration, money } from '../shell/language.js';
+import { duration, money, timeOfDay } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { products } from './basket.js';
 import { describeFailure } from './describe-failure.js';
@@ -100,12 +100,13 @@ function Result({ order, isTimeout }: { readonly order: PageOrder; readonly isTi
   );
 }
 
-function describe({ outcome, last, items, problem, retry }: PageOrder): string {
+function describe({ outcome, last, items, problem, retry, startedAtMs }: PageOrder): string {
   const t = texts();
   if (outcome === undefined) return t.waiting;
   if (outcome === 'timeout') return retry === undefined ? t.retrying : t.unknown;
   if (outcome === 'success') return t.confirmed(describeItems(items), money(last?.totalMinor ?? 0));
-  return describeFailure({ problem, last });
+  // The reason of a failure may have ended since.
+  return `${timeOfDay(performance.timeOrigin + startedAtMs)} · ${describeFailure({ problem, last })}`;
 }
 
 function describeItems(items: PageOrder['items']): string {

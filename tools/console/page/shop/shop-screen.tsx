@@ -1,15 +1,15 @@
 import { useEffect } from 'preact/hooks';
 import { orderCauses } from '#contract/console/order-causes.js';
-import { protocolNames } from '#contract/choices.js';
 import { holdPage, useCue } from '../present/use-cue.js';
 import { parameter, setParameters } from '../shell/address.js';
 import { useInvariantCheck } from '../shell/invariants.js';
 import { money } from '../shell/language.js';
 import { Link } from '../shell/link.js';
-import { canOrder, shop } from '../shell/live.js';
+import { availability, canOrder, shop } from '../shell/live.js';
 import { isOperator } from '../shell/session.js';
 import { items, loadProducts, products, totalMinor } from './basket.js';
-import { chosenProtocol } from './examples.js';
+import { chosenProtocol, offeredProtocols } from './examples.js';
+import { findOpenKey } from './open-orders.js';
 import { counts, orders, placeOrder } from './orders.js';
 import { OutcomeCard } from './outcome-card.js';
 import { ProductTile } from './product-tile.js';
@@ -21,6 +21,8 @@ import { isExported } from '../shell/exported.js';
 const manyOrders = 20;
 /** Many orders can settle at once. Their products are then loaded together. */
 const restMs = 300;
+/** Other customers buy too, and the cache can show a purchase late. */
+const refreshMs = 3_000;
 const outcomes = ['success', 'failure', 'timeout'] as const;
 
 export function Screen() {
@@ -29,8 +31,15 @@ export function Screen() {
   useEffect(() => {
     if (running?.stage === undefined && !isExported) return undefined;
     const load = (): void => void loadProducts().catch(() => undefined);
+    const refresh = (): void => {
+      if (!document.hidden && !isExported && availability.peek()?.pages !== 'no') load();
+    };
     const timer = setTimeout(load, settled === 0 ? 0 : restMs);
-    return () => clearTimeout(timer);
+    const refreshing = setInterval(refresh, refreshMs);
+    return () => {
+      clearTimeout(timer);
+      clearInterval(refreshing);
+    };
   }, [running, settled]);
   // After the purchase, the remote control waits for its response, and presses the retry that a speaker has held back.
   const [latest] = orders.value;
@@ -90,6 +99,8 @@ function Checkout() {
     setParameters({ fault: undefined, press: undefined });
   };
   const isEmpty = items.value.length === 0 || !canOrder.value;
+  const openKey = findOpenKey({ items: items.value, protocol, cause });
+  const isUnknown = orders.value.some(({ key, outcome }) => key === openKey && outcome === 'timeout');
   useCue(parameter('press') === 'buy' && !isEmpty && (() => buy(1)));
   return (
     <section class="checkout">
@@ -101,7 +112,7 @@ function Checkout() {
             onChange={(event) => setParameters({ protocol: event.currentTarget.value || undefined })}
           >
             <option value="">{t.standardProtocol}</option>
-            {protocolNames.map((name) => (
+            {offeredProtocols().map((name) => (
               <option key={name}>{name}</option>
             ))}
           </select>
@@ -125,7 +136,7 @@ function Checkout() {
         {t.buy(money(totalMinor.value))}
       </button>
       <button type="button" class="many" disabled={isEmpty} onClick={singleClick(() => buy(manyOrders))}>
-        {t.buyMany(manyOrders)}
+        {isUnknown ? t.repeatOpen : t.buyMany(manyOrders)}
       </button>
     </section>
   );

@@ -1,5 +1,4 @@
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
 import { formatFigure } from '#rendering/figure-text.js';
 import { Bars } from '../parts/bars.js';
 import { Command } from '../parts/command.js';
@@ -9,12 +8,13 @@ import { comparedTexts, describeStep } from './compared-texts.js';
 import { Batched } from './conditions.js';
 import { textsOf } from './matrix-texts.js';
 import { loadRecording, recording } from './recording.js';
+import { useLoad } from '../shell/loading.js';
 
 const priceUnits = { processes: 'count', loneMs: 'ms' } as const;
 
 /** Shows the comparisons of the step to `stage`, or of all steps. */
 export function StepComparisons({ stage }: { readonly stage?: number }): JSX.Element[] {
-  useEffect(() => void loadRecording().catch(() => undefined), []);
+  useLoad(loadRecording);
   return comparedSteps(recording.value ?? {})
     .filter(({ sides }) => stage === undefined || sides[1]?.stage === stage)
     .map((step) => <BeforeAfter key={step.name} step={step} />);

@@ -1,6 +1,5 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
 import type { MatrixRow, MatrixRun } from '#contract/console/evolution.js';
 import { formatFigure } from '#rendering/figure-text.js';
 import { drawRow } from '#rendering/matrix.js';
@@ -9,10 +8,11 @@ import { reportWords } from '../experiments/report-words.js';
 import { TimeSeriesPlots, Warnings } from '../experiments/trial.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
-import { call, type ApiError } from '../shell/api.js';
+import { call } from '../shell/api.js';
 import { Link } from '../shell/link.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { texts, textsOf } from './matrix-texts.js';
+import { useLoad } from '../shell/loading.js';
 
 interface CellRunProps {
   readonly row: MatrixRow;
@@ -25,13 +25,9 @@ interface CellRunProps {
 export function CellRun({ row, index, close }: CellRunProps): JSX.Element {
   const t = texts();
   const runs = useSignal<readonly MatrixRun[]>([]);
-  const problem = useSignal<string | undefined>(undefined);
-  useEffect(() => {
-    call<readonly MatrixRun[]>('GET', `/api/stages/recording/${row.experiment}`).then(
-      (read) => (runs.value = read),
-      ({ code }: ApiError) => (problem.value = code),
-    );
-  }, []);
+  const problem = useLoad(async () => {
+    runs.value = await call<readonly MatrixRun[]>('GET', `/api/stages/recording/${row.experiment}`);
+  });
   const { stage = 0, value = null } = row.cells[index] ?? {};
   const before = row.cells[index - 1];
   const { pressure, measure } = textsOf(row);

@@ -1,5 +1,4 @@
 import { useEffect } from 'preact/hooks';
-import { useSignal } from '@preact/signals';
 import { isForPage } from '../present/keys.js';
 import { navigate, parameter } from '../shell/address.js';
 import { StepComparisons } from './before-after.js';
@@ -17,20 +16,20 @@ import { StoryTexts } from './story.js';
 import { storyOf } from './story-texts.js';
 import { texts } from './texts.js';
 import { Timeline } from './timeline.js';
+import { useLoad } from '../shell/loading.js';
 
 const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1 };
 
 export function Screen() {
-  const hasFailed = useSignal(false);
+  const problem = useLoad(() => Promise.all([loadPlans(), loadRecording()]));
   useEffect(() => {
-    Promise.all([loadPlans(), loadRecording()]).catch(() => (hasFailed.value = true));
     document.addEventListener('keydown', step);
     return () => document.removeEventListener('keydown', step);
   }, []);
   const plan = chosen.value;
   const recorded = recording.value;
   if (plan === undefined || recorded === undefined)
-    return <p class="muted">{hasFailed.value ? texts().unavailable : '…'}</p>;
+    return <p class="muted">{problem.value ? texts().unavailable : '…'}</p>;
   const compared = comparedSteps(recorded).find(({ name }) => name === parameter('compare'));
   if (compared !== undefined) return <ComparisonSlide step={compared} />;
   if (isComparison.value)

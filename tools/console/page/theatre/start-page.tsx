@@ -2,7 +2,7 @@ import { useEffect } from 'preact/hooks';
 import { signal, useSignal } from '@preact/signals';
 import { orderCauses, type OrderCause } from '#contract/console/order-causes.js';
 import type { PlacedOrder } from '#contract/console/theatre.js';
-import { protocolNames, type ProtocolName } from '#contract/choices.js';
+import type { ProtocolName } from '#contract/choices.js';
 import { OutcomeMark } from '../parts/outcome-mark.js';
 import { navigate } from '../shell/address.js';
 import { call } from '../shell/api.js';
@@ -19,6 +19,7 @@ import { openNewOrder } from './place-order.js';
 import { RecordedOrders } from './recorded-orders.js';
 import { protocols } from './texts.js';
 import { isExported } from '../shell/exported.js';
+import { offeredProtocols } from '../shop/examples.js';
 
 const texts = translations(
   {
@@ -136,7 +137,7 @@ function OrderForm() {
             onChange={(event) => (protocol.value = event.currentTarget.value as ProtocolName | '')}
           >
             <option value="">{shopText.standardProtocol}</option>
-            {protocolNames.map((name) => (
+            {offeredProtocols().map((name) => (
               <option key={name} value={name}>
                 {protocols()[name]}
               </option>

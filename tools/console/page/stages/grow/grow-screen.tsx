@@ -1,6 +1,4 @@
-import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
 import type { StagePlan } from '#contract/console/stage-plans.js';
 import { Command } from '../../parts/command.js';
 import { RecordingButton, RecordingMark } from '../../parts/recording.js';
@@ -28,14 +26,15 @@ import { cancelGrowth, startGrowth } from './start-growth.js';
 import { newShopCommand, texts } from './texts.js';
 import { hasRecording, recording, useScene, type ShownScene } from './use-scene.js';
 import { RecordedSales } from '../../shell/exported-parts.js';
+import { OriginalText } from '../../parts/original-text.js';
 import { isExported } from '../../shell/exported.js';
+import { useLoad } from '../../shell/loading.js';
 
 /** `/grow/8`: the running shop evolves to a stage, while visitors keep buying. */
 export function Screen(): JSX.Element {
-  const hasFailed = useSignal(false);
-  useEffect(() => void loadPlans().catch(() => (hasFailed.value = true)), []);
+  const problem = useLoad(loadPlans);
   // Without the recording, a slide omits its figures.
-  useEffect(() => void loadRecordingForSlides().catch(() => undefined), []);
+  useLoad(loadRecordingForSlides);
   const isTitle = path.value === '/grow/title';
   useTraffic(isOperator.value && !isTitle);
   const run = evolveRun.value;
@@ -44,7 +43,7 @@ export function Screen(): JSX.Element {
   const plan = isFollowing ? planOf(run.to) : chosen.value;
   if (isTitle) return <Title />;
   if (path.value === '/grow/end') return <Finale />;
-  if (plan === undefined) return <p class="muted">{hasFailed.value ? stageTexts().unavailable : '…'}</p>;
+  if (plan === undefined) return <p class="muted">{problem.value ? stageTexts().unavailable : '…'}</p>;
   return <Way key={plan.number} target={plan} />;
 }
 
@@ -141,7 +140,7 @@ function Problem({ to, scene: { state, problem } }: SceneProps): JSX.Element | n
   if (problem !== undefined)
     return (
       <p class="obstacle" role="alert">
-        <code>{problem}</code>
+        <OriginalText text={problem} />
       </p>
     );
   if (state !== 'ready' || isExported) return null;

@@ -1,6 +1,7 @@
-import { effect, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import type { GrowthReply } from '#console/stages/growth.js';
 import type { EvolveRun } from '#contract/evolve.js';
+import { tabSignal } from '../../present/tab-signal.js';
 import { ApiError, call } from '../../shell/api.js';
 import { evolveRun, queuedStage } from '../../shell/live.js';
 import { describeProblem } from '../../shell/problem-texts.js';
@@ -15,10 +16,11 @@ interface Request {
 export const request = signal<Request | undefined>(undefined);
 
 /** The runs that this page has seen, the latest first, so that a speaker can go back. One for each target. */
-export const seenRuns = signal<readonly EvolveRun[]>([]);
+export const seenRuns = computed(() => (evolveRun.value === undefined ? [] : keptRuns.value));
+const keptRuns = tabSignal<readonly EvolveRun[]>('tristate-growth', []);
 effect(() => {
   const run = evolveRun.value;
-  seenRuns.value = run === undefined ? [] : [run, ...seenRuns.peek().filter(({ to }) => to !== run.to)];
+  if (run !== undefined) keptRuns.value = [run, ...keptRuns.peek().filter(({ to }) => to < run.to)];
 });
 
 export async function startGrowth(to: number): Promise<void> {

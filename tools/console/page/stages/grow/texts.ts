@@ -33,7 +33,7 @@ export const texts = translations(
     took: (time: string) => `the step took ${time}`,
     failed: (stage: number) => `The step failed. The shop runs at stage ${stage}.`,
     confirmed: 'confirmed orders',
-    failedRequests: (requests: string) => `${requests} failed requests`,
+    failedRequests: (requests: string) => `${requests} failed ${requests === '1' ? 'request' : 'requests'}`,
     noFailureSince: (stage: number) => `, none since stage ${stage}`,
     recorded: (stage: number) => `Recorded at stage ${stage}`,
     live: (stage: number | undefined) => (stage === undefined ? 'Live' : `Live at stage ${stage}`),

@@ -35,12 +35,6 @@ export const refusalInChinese = (text: string): string =>
     [/ must be (>=|<=|>|<) /, ' 必须 $1 '],
     [/ must be (integer|number|string|boolean|object|array)\b/, ' 的类型必须是 $1'],
     [/ needs a value \(null.*/, ' 需要一个值（null 或没有值的键会删除默认值）'],
-    [/ names no service, server or instance/, ' 不是服务、服务器或实例的名称'],
-    [
-      / is (\S+) cores: write (\S+) for millicores, or 0 for no limit/,
-      ' 是 $1 个核：毫核请写 $2，不限制请写 0',
-    ],
-    [/ is (\S+): give it at least (\S+) core, or 0 for no limit/, ' 是 $1：至少需要 $2 个核，不限制请写 0'],
     [/^a hedge is a second attempt.*/, '对冲请求是第二次尝试，所以 attempts 至少为 2'],
     [
       /^a hedge after (\d+) ms .* after (\d+) ms/,

@@ -44,6 +44,8 @@ it.each([
   'shop: { values: { services.order.replicas: -1 } }',
   'shop: { values: { postgres.layout: round } }',
   'shop: { values: { machines.cpu: 500 } }',
+  'shop: { values: { transport: rest } }',
+  'shop: { values: { postgres.orderShards: 2, store.replicas: 0 } }',
   'timeline: [{ at: 1s, fault: crash }]',
   'timeline: [{ at: 1s, fault: coordinator.decision.after-lag=crash }]',
   'timeline: [{ at: 1s, fault: coordinator.decision.after-log=duplicate }]',

@@ -50,9 +50,11 @@ export function readShopValues(source: Source, path: Path, written: Mapping): Ma
     }
     const one = withSchemaTypes(mappingOf(name, value), schema);
     const merged = overlay(defaults, one);
-    const problem = checkValues(merged, schema)[0] ?? ofMachines(merged as unknown as Values)[0];
+    const [invalid] = checkValues(merged, schema);
+    const problem =
+      invalid === undefined ? ofMachines(merged as unknown as Values)[0] : syntax.refused(invalid);
     if (problem === undefined) values = overlay(values, one);
-    else source.add(at, syntax.refused(problem));
+    else source.add(at, problem);
   }
   return values;
 }

@@ -24,6 +24,7 @@ import type { LauncherMessage, StartRequest } from './launcher-process.js';
 import { newShopFolder, removeAbandonedShops, removeShop } from './shop-folders.js';
 import { syntax } from '../file/syntax-problems.js';
 import { lacks } from './shop-problems.js';
+import { ContradictoryValues } from '#launcher/plan/values/complaint.js';
 
 /** Each needs about 50 MB. */
 export const maxProcesses = 40;
@@ -73,8 +74,12 @@ export class OwnShops implements ShopProvider {
         for (const notice of chosen.notices) notices.add(`${offer.title.en}: ${notice}`);
       } catch (error) {
         if (!(error instanceof Failure)) throw error;
-        for (const complaint of error.message.split('\n').slice(1))
-          source.add(path, syntax.refused(complaint.trim()));
+        const lines = error.message.split('\n').slice(1);
+        const complaints =
+          error instanceof ContradictoryValues
+            ? error.complaints
+            : lines.map((line) => syntax.refused(line.trim()));
+        for (const complaint of complaints) source.add(path, complaint);
       }
     }
     checkOffers(experiment, offers);

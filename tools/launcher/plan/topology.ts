@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { Failure } from '#client/failure.js';
 import { withBlanksFilled } from './values/blanks.js';
 import { servicesWithCanary } from './values/canaries.js';
-import { contradictions } from './values/contradictions.js';
+import { ContradictoryValues } from './values/complaint.js';
+import { contradictions, findContradictions } from './values/contradictions.js';
 import { servicesWithoutPlace } from './values/declared-services.js';
 import {
   leavesOf,
@@ -89,12 +90,14 @@ export function chooseValues(
     placed,
     orphans.map((name) => `${name}.canary`),
   );
-  const complaints = unknown.length > 0 ? unknown : contradictions(values);
+  const found = unknown.length > 0 ? [] : findContradictions(values);
+  const complaints = [...unknown, ...found.map(({ en }) => en)];
   if (complaints.length > 0) {
     const sources = [chart.source, ...(staged ? [staged.source] : []), ...own.sources];
     const shown = complaints.slice(0, maxComplaints);
     if (complaints.length > maxComplaints) shown.push(`and ${complaints.length - maxComplaints} more`);
-    throw new Failure(`Invalid topology in ${sources.join(' with ')}:\n  ${shown.join('\n  ')}`);
+    const message = `Invalid topology in ${sources.join(' with ')}:\n  ${shown.join('\n  ')}`;
+    throw found.length > 0 ? new ContradictoryValues(message, found) : new Failure(message);
   }
   if (staged !== undefined) {
     // The overlay of the default stage repeats values.yaml, so a difference between them is an edit.

@@ -1,6 +1,7 @@
 import { canaryDefaults, canaryName } from '#contract/canaries.js';
 import type { ServiceName } from '#contract/service-names.js';
 import type { CanaryValues, ServiceValues, Values } from './values.js';
+import type { Complaint } from './complaint.js';
 
 type Services = Pick<Values, 'services'>;
 type Canary = CanaryValues & { readonly replicas: number; readonly percent: number };
@@ -37,16 +38,25 @@ export function canariesWithoutProgram({ services }: Services): string[] {
  * Returns an error message, with its fix, for each canary that cannot run. The chart's _canaries.tpl has the same
  * checks.
  */
-export function ofCanaries({ services }: Services): string[] {
+export function ofCanaries({ services }: Services): Complaint[] {
   return servicesWithCanary({ services }).flatMap((name) => {
     const key = `services.${name}.canary`;
     const { replicas, canary } = services[name] ?? {};
     if (replicas === 0)
-      return `${key} needs a service that runs, but services.${name}.replicas is 0: choose stage 9 or 10, or set ${key}.replicas to 0`;
+      return {
+        en: `${key} needs a service that runs, but services.${name}.replicas is 0: choose stage 9 or 10, or set ${key}.replicas to 0`,
+        zh: `${key} 需要一个运行中的服务，但 services.${name}.replicas 是 0：请选择阶段 9 或 10，或把 ${key}.replicas 设为 0`,
+      };
     if (!canary?.program && !canary?.image)
-      return `${key} names no version: set ${key}.program or ${key}.image, or set ${key}.replicas to 0`;
+      return {
+        en: `${key} names no version: set ${key}.program or ${key}.image, or set ${key}.replicas to 0`,
+        zh: `${key} 没有指定版本：请设置 ${key}.program 或 ${key}.image，或把 ${key}.replicas 设为 0`,
+      };
     if (canaryName(name) in services)
-      return `${key} has the same name as services.${canaryName(name)}: rename that service`;
+      return {
+        en: `${key} has the same name as services.${canaryName(name)}: rename that service`,
+        zh: `${key} 与 services.${canaryName(name)} 同名：请给那个服务改名`,
+      };
     return [];
   });
 }

@@ -7,6 +7,7 @@ import { hintFor } from '#input/hints.js';
 import { repositoryRoot } from '../../repository.js';
 import { canaryOf } from './canaries.js';
 import type { ServiceValues, Values } from './values.js';
+import type { Complaint } from './complaint.js';
 
 type Services = Pick<Values, 'services'>;
 type Entry = readonly [ServiceName, ServiceValues];
@@ -72,7 +73,7 @@ export function servicesWithoutPlace(values: Values): ServiceName[] {
 }
 
 /** Declarations that contradict each other, each with its fix. _declarations.tpl has the same checks. */
-export function ofDeclarations(values: Values): string[] {
+export function ofDeclarations(values: Values): Complaint[] {
   return [
     ...unknownCallees(values),
     ...sharedRoutes(values),
@@ -80,50 +81,74 @@ export function ofDeclarations(values: Values): string[] {
   ];
 }
 
-function unknownCallees({ services }: Services): string[] {
+function unknownCallees({ services }: Services): Complaint[] {
   const names = Object.keys(services).sort();
   return Object.entries(services).flatMap(([name, { calls = [] }]) =>
     calls
       .filter((callee) => !names.includes(callee))
-      .map(
-        (callee) =>
-          `services.${name}.calls names ${callee}, which is not a service: ${hintFor(callee, names)}`,
-      ),
+      .map((callee) => ({
+        en: `services.${name}.calls names ${callee}, which is not a service: ${hintFor(callee, names)}`,
+        zh: `services.${name}.calls 中的 ${callee} 不是服务：请从 ${names.join('、')} 中选择`,
+      })),
   );
 }
 
-function sharedRoutes(values: Services): string[] {
+function sharedRoutes(values: Services): Complaint[] {
   const all = servicesOf(values).flatMap(([name, { routes = [] }]) =>
     routes.map((route) => ({ name, route })),
   );
   return all.flatMap(({ name, route }) => {
     const owner = all.find((other) => other.route === route)?.name;
     if (owner === name) return [];
-    return `services.${owner} and services.${name} both have the route ${route}: remove it from one of them`;
+    return {
+      en: `services.${owner} and services.${name} both have the route ${route}: remove it from one of them`,
+      zh: `services.${owner} 和 services.${name} 都有路由 ${route}：请从其中一个删除它`,
+    };
   });
 }
 
 function ofAddedService(
   [name, { participant, orderBranch, database }]: Entry,
   { services }: Services,
-): string[] {
+): Complaint[] {
   const key = `services.${name}`;
   // Every table of services would seem to have an entry of this name.
-  if (name in Object.prototype) return [`${key} has a name that JavaScript reserves: choose another`];
+  if (name in Object.prototype)
+    return [
+      {
+        en: `${key} has a name that JavaScript reserves: choose another`,
+        zh: `${key} 的名称是 JavaScript 的保留名称：请换一个`,
+      },
+    ];
   if (participant !== true)
-    return orderBranch === undefined ? [] : [`${key} has an orderBranch: set ${key}.participant to true`];
-  const found: string[] = [];
+    return orderBranch === undefined
+      ? []
+      : [
+          {
+            en: `${key} has an orderBranch: set ${key}.participant to true`,
+            zh: `${key} 有 orderBranch：请把 ${key}.participant 设为 true`,
+          },
+        ];
+  const found: Complaint[] = [];
   if (services.coordinator.replicas === 0)
-    found.push(
-      `${key} is a participant, which needs the coordinator: choose stage 10, or set ${key}.replicas to 0`,
-    );
+    found.push({
+      en: `${key} is a participant, which needs the coordinator: choose stage 10, or set ${key}.replicas to 0`,
+      zh: `${key} 是参与者，需要协调者：请选择阶段 10，或把 ${key}.replicas 设为 0`,
+    });
   if (database === undefined)
-    return [...found, `${key} is a participant, which keeps its fence in PostgreSQL: set ${key}.database`];
+    return [
+      ...found,
+      {
+        en: `${key} is a participant, which keeps its fence in PostgreSQL: set ${key}.database`,
+        zh: `${key} 是参与者，它的栅栏保存在 PostgreSQL 中：请设置 ${key}.database`,
+      },
+    ];
   const [other] =
     Object.entries(services).find(([one, its]) => one !== name && its.database === database) ?? [];
   if (other !== undefined)
-    found.push(
-      `${key}.database is ${database}, like that of ${other}: a participant needs a database of its own`,
-    );
+    found.push({
+      en: `${key}.database is ${database}, like that of ${other}: a participant needs a database of its own`,
+      zh: `${key}.database 是 ${database}，与 ${other} 的相同：参与者需要自己的数据库`,
+    });
   return found;
 }

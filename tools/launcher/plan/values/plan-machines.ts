@@ -3,6 +3,7 @@ import { clusterOfMember, serverName, sharedCluster } from '#contract/database/c
 import { hintFor } from '#input/hints.js';
 import { clustersOf } from './databases.js';
 import type { Values } from './values.js';
+import type { Complaint } from './complaint.js';
 
 interface PlannedProcess {
   readonly name: string;
@@ -89,7 +90,7 @@ export function missingMachine(name: string, values: Values): string | undefined
 }
 
 /** Mistakes in `machines`, each with its fix. _machines.tpl has the checks of the chart. */
-export function ofMachines({ machines: { cpu, overrides }, services }: Values): string[] {
+export function ofMachines({ machines: { cpu, overrides }, services }: Values): Complaint[] {
   const known = [...Object.keys(services), ...servers];
   const unknown = Object.keys(overrides)
     // Each stage has other clusters. `missingMachine` reports one that this stage lacks.
@@ -97,14 +98,23 @@ export function ofMachines({ machines: { cpu, overrides }, services }: Values): 
     .map((name) => {
       const number = name.slice(serviceOf(name).length);
       const advice = hintFor(serviceOf(name), known, (near) => near + number);
-      return `machines.overrides.${name} names no service, server or instance (${advice})`;
+      return {
+        en: `machines.overrides.${name} names no service, server or instance (${advice})`,
+        zh: `machines.overrides.${name} 不是服务、服务器或实例的名称：请从 ${known.join('、')} 中选择`,
+      };
     });
   const sizes = Object.entries(overrides).map(([name, cores]) => [`overrides.${name}`, cores] as const);
   const wrongSizes = [['cpu', cpu] as const, ...sizes].flatMap(([key, cores]) => {
     if (cores >= implausibleCores)
-      return `machines.${key} is ${cores} cores: write ${cores}m for millicores, or 0 for no limit`;
+      return {
+        en: `machines.${key} is ${cores} cores: write ${cores}m for millicores, or 0 for no limit`,
+        zh: `machines.${key} 是 ${cores} 个核：毫核请写成 ${cores}m，不限制请写 0`,
+      };
     if (cores === 0 || cores >= minCores) return [];
-    return `machines.${key} is ${cores}: give it at least ${minCores} core, or 0 for no limit`;
+    return {
+      en: `machines.${key} is ${cores}: give it at least ${minCores} core, or 0 for no limit`,
+      zh: `machines.${key} 是 ${cores}：请至少给它 ${minCores} 个核，不限制请写 0`,
+    };
   });
   return [...unknown, ...wrongSizes];
 }

@@ -3,16 +3,30 @@ import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import type { Verdict } from '#client/control-client.js';
 import type { PlacedOrder } from '#client/customer-session.js';
 import type { Hold } from '#protocols/trace/measure.js';
+import { formatMoney } from './money.js';
+import { sumsOfMoney } from './warning-text.js';
 
 /** A line for each invariant, and a summary. */
 export function listInvariants({ ok, laws }: Verdict): string[] {
-  const lines = laws.map((invariant) =>
-    invariant.ok
-      ? `✓ ${invariant.name}  ${shown(invariant.actual)}`
-      : `✗ ${invariant.name}  ${describeViolation(invariant)}`,
-  );
+  const lines = laws
+    .map(withEuros)
+    .map((invariant) =>
+      invariant.ok
+        ? `✓ ${invariant.name}  ${shown(invariant.actual)}`
+        : `✗ ${invariant.name}  ${describeViolation(invariant)}`,
+    );
   const broken = laws.filter(({ ok: holds }) => !holds).length;
   return [...lines, '', ok ? 'All invariants hold.' : `${broken} of ${laws.length} invariants are violated.`];
+}
+
+/** The shop reports its sums of money in minor units. */
+function withEuros(invariant: Verdict['laws'][number]): Verdict['laws'][number] {
+  const [expected, actual] = [Number(invariant.expected), Number(invariant.actual)];
+  // A larger sum would lose its last cents as a number of euros.
+  const isExact = [expected, actual].every((minor) => Number.isInteger(minor) && Math.abs(minor) < 1e15);
+  return sumsOfMoney.includes(invariant.name) && isExact
+    ? { ...invariant, expected: formatMoney(expected), actual: formatMoney(actual) }
+    : invariant;
 }
 
 /** One line if all invariants hold, else a line for each violated one. */

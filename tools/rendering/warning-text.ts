@@ -4,7 +4,7 @@ import { formatMoney } from './money.js';
 
 const maxShownDifferences = 3;
 /** The invariants whose values are sums in minor units. */
-const sumsOfMoney = [invariantNames.money, invariantNames.accountTotals];
+export const sumsOfMoney: readonly string[] = [invariantNames.money, invariantNames.accountTotals];
 
 /** The wording of the warnings. The console has a Chinese version. */
 export const warningWords = {

@@ -174,3 +174,12 @@ describe("the verdict on a user's command", () => {
     expect(newReportForTest(watch, { default: trials({}, { command, ...more }) }).answer).toBe(answer);
   });
 });
+
+test('a missed deadline on a busy machine is not called both undecided and broken', () => {
+  const violations = [{ name: 'in time', expected: '0', actual: '1', isDeadline: true }];
+  const invariants = { ok: false, count: 1, broken: ['in time'], violations };
+  const busy = trials({}, { invariants, doubts: [{ code: 'starved', text: '' }] });
+  expect(newReportForTest('question: q\nexpect: [{ invariants: hold }]', { default: busy }).answer).toBe(
+    'Undecided: other programs kept this machine too busy; an invariant was broken at the end, but the shop may have lacked the time to finish its orders.',
+  );
+});

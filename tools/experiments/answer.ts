@@ -15,7 +15,10 @@ const busyRemarks = { en: ' (Measured on a busy machine.)', zh: '（测量时机
  * `answer` text of the experiment file. Otherwise, or if that text is missing or cannot be filled in, it is a generated
  * sentence about the outcome.
  */
-export function withAnswer({ answer, isExercise }: Experiment, report: JudgedReport): ExperimentReport {
+export function withAnswer(
+  { answer, isExercise, zh: head }: Experiment,
+  report: JudgedReport,
+): ExperimentReport {
   const [en, zh] = (['en', 'zh'] as const).map((language) =>
     report.verdict === 'holds' ? fillIn(answer[language], report, busyRemarks[language]) : undefined,
   );
@@ -26,7 +29,10 @@ export function withAnswer({ answer, isExercise }: Experiment, report: JudgedRep
     question,
     answer:
       opening.en + (en ?? describeOutcome(report, outcomeWords)) + describeReservations(report, outcomeWords),
-    zh: { answer: opening.zh + chinese + describeReservations(report, chineseOutcomeWords) },
+    zh: {
+      answer: opening.zh + chinese + describeReservations(report, chineseOutcomeWords),
+      ...(head && { question: head.question }),
+    },
     ...rest,
   };
 }

@@ -34,6 +34,7 @@ export const chineseOutcomeWords: OutcomeWords = {
   lost: (orders, variant) => `；但${inVariant(variant)}有 ${orders} 笔已确认的订单丢失`,
   damaged: (orders, variant) =>
     `；但${inVariant(variant)}有不变量被破坏${orders === 0 ? '' : `，影响 ${orders} 笔订单`}`,
+  unsettled: '；结束时有不变量被破坏，但商店可能只是来不及完成订单',
   nextSentence: '。',
   fullStop: '。',
 };

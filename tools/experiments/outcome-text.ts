@@ -54,6 +54,8 @@ export const outcomeWords = {
     `; but${inVariant(variant)} the shop lost ${countOf(orders, 'confirmed order')}`,
   damaged: (orders: number, variant: Variant): string =>
     `; but${inVariant(variant)} an invariant is broken${affecting(orders)}`,
+  unsettled:
+    '; an invariant was broken at the end, but the shop may have lacked the time to finish its orders',
   nextSentence: '. ',
   fullStop: '.',
 };
@@ -140,11 +142,23 @@ function describeDoubt(report: JudgedReport, words: OutcomeWords): string {
   if (specific !== undefined)
     return words.undecided(undefined, nameIn(report, specific.name)) + words.because(specific.doubt);
   const { doubt } = doubts.find(({ name }) => name === check?.variant) ?? doubts[0] ?? {};
+  if (doubt !== undefined && isUnsettled(report))
+    return words.undecided(undefined, nameIn(report, check?.variant)) + words.because(doubt);
   const reason = check === undefined || check.reason === 'doubtful' ? doubt : words.observed(check);
   return (
     words.undecided(check, nameIn(report, check?.variant)) +
     (reason === undefined ? '' : words.because(reason))
   );
+}
+
+/** True if the open check has failed in a trial that has broken only invariants with a deadline. */
+function isUnsettled({ expectations, variants }: JudgedReport): boolean {
+  const check = expectations.find(({ verdict }) => verdict === 'undecided');
+  const { trials = [] } = variants.find(({ name }) => name === check?.variant) ?? {};
+  return (check?.failedRounds ?? []).some((round) => {
+    const { ok, violations = [] } = trials[round - 1]?.invariants ?? {};
+    return ok === false && violations.every(({ isDeadline }) => isDeadline);
+  });
 }
 
 /** Mentions lost orders and broken invariants, because the variant with the best figures may have caused them. */
@@ -157,6 +171,7 @@ function describeDamage(report: JudgedReport, words: OutcomeWords): string {
     const lost = Math.max(...trials.map(({ figures }) => figures['lost-orders'] ?? 0));
     const { invariants } = trials.find((trial) => trial.invariants?.ok === false) ?? {};
     if (lost > 0) return words.lost(lost, nameIn(report, name));
+    if (invariants && isUnsettled(report)) return words.unsettled;
     if (invariants) return words.damaged(invariants.damagedOrders ?? 0, nameIn(report, name));
   }
   return '';

@@ -8,6 +8,8 @@ const english = {
   key: 'key',
   clock: 'Times count from the start of the measurement.',
   round: (round: number): string => `round ${round}`,
+  hits: (step: string, hits: number): string =>
+    `Orders met “${step}” ${hits === 1 ? 'once' : `${hits} times`}.`,
   heading: (label: string, title: string): string => `${label}: ${title}`,
 };
 
@@ -21,6 +23,7 @@ export const caseWords: Readonly<Record<'en' | 'zh', typeof english>> = {
     key: '幂等键',
     clock: '时间从测量开始时算起。',
     round: (round) => `第 ${round} 轮`,
+    hits: (step, hits) => `订单遇到“${step}”共 ${hits} 次。`,
     heading: (label, title) => `${label}：${title}`,
   },
 };
@@ -47,4 +50,17 @@ export function headingOf(
     where.length === 0 ? words.example : `${words.example} (${where.join(', ')})`,
     title[language],
   );
+}
+
+/** Says how often each failpoint has acted in all rounds, because a pass proves little if few orders have met it. */
+export function listHits({ variants }: Pick<ExperimentReport, 'variants'>, language: CaseLanguage): string[] {
+  return variants.flatMap(({ name, trials }) => {
+    const sums = new Map<string, number>();
+    for (const { label, zh = label, hits } of trials.flatMap(({ course }) => course.marks)) {
+      const step = language === 'zh' ? zh : label;
+      if (hits !== undefined) sums.set(step, (sums.get(step) ?? 0) + hits);
+    }
+    const where = variants.length > 1 ? `${name}: ` : '';
+    return [...sums].map(([step, hits]) => where + caseWords[language].hits(step, hits));
+  });
 }

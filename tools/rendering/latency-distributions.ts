@@ -2,7 +2,10 @@ import type { ExperimentReport, VariantReport } from '#contract/console/experime
 import { doubtMark, formatFigure, formatMedian } from './figure-text.js';
 import { shape, type Shape } from './shape.js';
 
-const title = 'Share of the requests at each latency';
+const words = {
+  en: { title: 'Share of the requests at each latency', errors: 'errors' },
+  zh: { title: '各延迟的请求占比', errors: '错误' },
+} as const;
 const firstBinMs = 0.1;
 const binsPerDecade = 10;
 const layout = { left: 220, right: 790, errors: 840, values: 890, width: 1_140, top: 28, row: 42 } as const;
@@ -34,7 +37,10 @@ const text = (x: number, y: number, className: string, content: string): Shape =
  * Draws a histogram for each variant on one logarithmic axis, and beside it the figure of the same requests. Each
  * variant has a row, because similar variants would hide each other. Returns undefined if there is no latency.
  */
-export function drawDistributions({ variants, figures }: ExperimentReport): Shape | undefined {
+export function drawDistributions(
+  { variants, figures }: ExperimentReport,
+  language: 'en' | 'zh' = 'en',
+): Shape | undefined {
   const { figure: figureKey, limitMs = Infinity } = variants[0]?.trials[0]?.latencies ?? {};
   const figure = figures.find(({ key }) => key === figureKey);
   const rows = variants.map((variant) => ({ name: variant.name, ...sharesOf(variant) }));
@@ -80,10 +86,15 @@ export function drawDistributions({ variants, figures }: ExperimentReport): Shap
     'svg',
     { viewBox: `${startX} 0 ${layout.width - startX} ${bottom + 26}`, role: 'img', class: 'distributions' },
     [
-      shape('title', {}, [title]),
-      text(layout.left, 16, 'heading', title),
-      text(layout.width, 16, 'heading end', figure.label ?? figure.key),
-      text(layout.errors + 10, bottom + 20, 'tick', 'errors'),
+      shape('title', {}, [words[language].title]),
+      text(layout.left, 16, 'heading', words[language].title),
+      text(
+        layout.width,
+        16,
+        'heading end',
+        (language === 'zh' ? figure.zh?.key : figure.label) ?? figure.key,
+      ),
+      text(layout.errors + 10, bottom + 20, 'tick', words[language].errors),
       shape('rect', { ...slowArea, class: 'slow' }),
       ...axis,
       ...lanes,

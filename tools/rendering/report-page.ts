@@ -41,12 +41,17 @@ th { color: var(--muted); font-weight: 400; }
 `;
 
 /** A page in the console's colours: without scripts, fonts or requests to the network, and with a style for printing. */
-export function renderReportPage(title: string, style: string, parts: readonly string[]): string {
+export function renderReportPage(
+  title: string,
+  style: string,
+  parts: readonly string[],
+  language: 'en' | 'zh' = 'en',
+): string {
   const read = (name: string): string => readFileSync(join(styleFolder, name), 'utf8');
   const darkStyle = `@media screen and (prefers-color-scheme: dark) { ${read('dark-colours.css')} }`;
   return [
     '<!doctype html>',
-    '<html lang="en" class="report"><head><meta charset="utf-8">',
+    `<html lang="${language}" class="report"><head><meta charset="utf-8">`,
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     `<title>${escapeHtml(title)}</title>`,
     `<style>${[read('colours.css'), darkStyle, read('pictures.css'), read('capacity.css'), baseStyle, style].join('\n')}</style></head><body>`,

@@ -7,6 +7,8 @@ export interface CustomerCase {
   /** Counted from 1. */
   readonly round: number;
   readonly title: CaseText;
+  /** One sentence. Absent for the wrong answer to a test shopper, and in reports of earlier releases. */
+  readonly cause?: CaseText;
   /** The customer's requests, and what happened to the shop meanwhile, in the order of time. */
   readonly story: readonly StoryLine[];
   /** The shop's records after the shop had settled. Empty for a request that was no order. */
@@ -49,5 +51,5 @@ export interface CaseOrder {
   /** The start of the measurement, on the clock of the events. */
   readonly startUs: number;
   /** The beginnings and ends of the timeline's steps, on the same clock. */
-  readonly moments: readonly { readonly atUs: number; readonly text: string }[];
+  readonly moments: readonly { readonly atUs: number; readonly text: string; readonly zh?: string }[];
 }

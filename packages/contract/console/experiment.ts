@@ -11,7 +11,7 @@ export interface ExperimentReport {
    */
   readonly answer: string;
   /** `answer` in Chinese, for the console. It is in English if the experiment file's answer has no translation. */
-  readonly zh: { readonly answer: string };
+  readonly zh: { readonly answer: string; readonly question?: string };
   /** An example of the failed check, or else of any damage. Absent if no single request shows the problem. */
   readonly case?: CustomerCase;
   /** The shop that `--keep` has left running. */
@@ -42,6 +42,8 @@ export interface KeptShop {
   readonly state: string;
   /** Commands for a shell that inspect the shop. */
   readonly queries: readonly string[];
+  /** The commands that repair the orders of the case. */
+  readonly repairs?: readonly string[];
   /** The command that stops the shop, and deletes its data. */
   readonly stop: string;
 }
@@ -247,6 +249,10 @@ export interface StepMark {
   readonly verb: string;
   /** The step with its roles resolved: `slow inventory-2 by 200ms`. */
   readonly label: string;
+  /** `label` in Chinese. Absent in reports of earlier releases. */
+  readonly zh?: string;
+  /** Set only for the verb `fault`: the number of times that the step of an order has met it. */
+  readonly hits?: number;
   readonly targets: readonly string[];
   readonly fromMs: number;
   readonly toMs: number;

@@ -7,6 +7,7 @@ export const consoleProblems = {
   'foreign-host': { http: 421, title: 'The console does not answer under this host name' },
   'foreign-origin': { http: 403, title: 'Another site may not call the console' },
   'validation-failed': { http: 400, title: 'A field is missing or invalid' },
+  'too-large': { http: 413, title: 'The request is too large' },
   'not-found': { http: 404, title: 'Not found' },
   'unknown-order': { http: 404, title: 'The shop has no events of this order' },
   'run-in-progress': { http: 409, title: 'A lab, load test or experiment runs: stop it first' },

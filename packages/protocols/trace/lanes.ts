@@ -39,6 +39,16 @@ export function laneOf(name: string, lanes: readonly string[]): number | undefin
   return copy === -1 ? undefined : copy;
 }
 
+/** Returns the service that was sent a branch, or has executed it. */
+export function serviceOfBranch(events: readonly ProtocolEvent[], branch: number): string | undefined {
+  for (const { process, what } of events) {
+    if (what.kind === 'did' && what.branch === branch) return what.service ?? serviceOf(process);
+    if (what.kind === 'sent' && what.branch === branch && serviceOf(process) === 'coordinator')
+      return serviceOf(what.to);
+  }
+  return undefined;
+}
+
 /** The lowest number among the branches that each service was sent, or has executed. */
 function firstBranches(events: readonly ProtocolEvent[]): Map<string, number> {
   const first = new Map<string, number>();
@@ -57,6 +67,6 @@ function namedIn(what: ProtocolEvent['what']): string[] {
   return what.kind === 'received' || what.kind === 'turned-away' ? [what.from] : [];
 }
 
-function serviceOf(process: string): string {
+export function serviceOf(process: string): string {
   return process.replace(/-\d+$/, '');
 }

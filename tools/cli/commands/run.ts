@@ -105,7 +105,10 @@ export function addRun(program: Command): void {
     )
     .option('--keep', 'leave the shop of the first failed trial running, and print how to query and stop it')
     .addOption(
-      new Option('--lang <language>', "language of the report's question, answer and example")
+      new Option(
+        '--lang <language>',
+        'language of the HTML report, and of the question, answer and example in the terminal',
+      )
         .choices(['en', 'zh'])
         .default('en'),
     )

@@ -99,3 +99,13 @@ test('one plot before the table has the latencies of all variants, summed over t
     '840 failure 80 %',
   ]);
 });
+
+test('a Chinese report has English sentences only where it says so', () => {
+  const text = 'question: 问\nexpect: [{ figure: p99, max: 20ms }, { invariants: hold }]';
+  const english = newReportForTest(text, { default: [trial] });
+  const page = renderExperiment({ ...english, answer: english.zh.answer }, 'zh');
+  const visible = page
+    .replace(/<(style|pre|div lang="en").*?<\/(style|pre|div)>/gs, '')
+    .replace(/<[^>]*>/g, '\n');
+  expect(visible.match(/[a-z]{2,} [a-z]{2,}/gi)).toBeNull();
+});

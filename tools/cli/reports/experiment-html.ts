@@ -14,18 +14,10 @@ import { renderPlot, renderReportPage } from '#rendering/report-page.js';
 import { toSvgText } from '#rendering/shape.js';
 import { listWarnings } from '#rendering/warning-text.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
-import { caseStyle, renderCase } from './case-report.js';
-import { listVersionRows, versionsHeader, versionsNote } from './command-text.js';
-import {
-  describeObserved,
-  describeVerdict,
-  labelOf,
-  listFailures,
-  listNotes,
-  isWarning,
-  signOf,
-  verdictSigns,
-} from './experiment-text.js';
+import { alignWide, caseStyle, renderCase } from './case-report.js';
+import { listVersionRows } from './command-text.js';
+import { pageWords, type PageWords } from './experiment-html-words.js';
+import { listFailures, isWarning, signOf, verdictSigns } from './experiment-text.js';
 
 const style = `
 .about { margin: 0.8rem 0; white-space: pre-line; }
@@ -81,23 +73,29 @@ footer { margin-top: 2rem; font-size: 0.86rem; }
 /** The report as one page. All text of the file is escaped. */
 export function renderExperiment(report: ExperimentReport, language: CaseLanguage = 'en'): string {
   const { question, answer, about, verdict, file } = report;
-  const distributions = drawDistributions(report);
-  return renderReportPage(question, style + caseStyle, [
-    `<header><h1>${escapeHtml(question)}</h1>`,
-    `<p class="verdict ${isWarning(report) ? 'warning' : verdict}"><span title="${verdict}">${signOf(report)}</span> ${escapeHtml(answer)}</p>`,
-    '</header>',
-    renderCase(report, language),
-    distributions === undefined ? '' : `<figure class="wide card">${toSvgText(distributions)}</figure>`,
-    about === undefined ? '' : `<p class="about">${escapeHtml(about)}</p>`,
-    ...listWarnings(report).map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
-    renderFigures(report),
-    ...renderVersions(report),
-    ...renderRounds(report),
-    renderChecks(report),
-    ...renderOrders(report),
-    `<h2>The file</h2><p class="muted">${escapeHtml(file.name)}</p><pre>${escapeHtml(file.text)}</pre>`,
-    `<footer class="muted">${escapeHtml(describeRecording(report))}</footer>`,
-  ]);
+  const words = pageWords[language];
+  const distributions = drawDistributions(report, language);
+  return renderReportPage(
+    question,
+    style + caseStyle,
+    [
+      `<header><h1>${escapeHtml(question)}</h1>`,
+      `<p class="verdict ${isWarning(report) ? 'warning' : verdict}"><span title="${verdict}">${signOf(report)}</span> ${escapeHtml(answer)}</p>`,
+      '</header>',
+      renderCase(report, language),
+      distributions === undefined ? '' : `<figure class="wide card">${toSvgText(distributions)}</figure>`,
+      about === undefined ? '' : `<p class="about">${escapeHtml(about)}</p>`,
+      ...listWarnings(report, words.warnings).map((text) => `<p class="doubt">${escapeHtml(text)}</p>`),
+      renderFigures(report, words),
+      ...renderVersions(report, words),
+      ...renderRounds(report, words),
+      renderChecks(report, words),
+      ...renderOrders(report, words),
+      `<h2>${words.file}</h2><p class="muted">${escapeHtml(file.name)}</p><pre>${escapeHtml(file.text)}</pre>`,
+      `<footer class="muted">${escapeHtml(words.recording(report))}</footer>`,
+    ],
+    language,
+  );
 }
 
 /** For a file that is invalid, or a run that has ended early. */
@@ -108,33 +106,27 @@ export function renderUnfinishedExperiment(name: string, error: string): string 
   ]);
 }
 
-function renderVersions(report: ExperimentReport): string[] {
+function renderVersions(report: ExperimentReport, words: PageWords): string[] {
   const row = (tag: string, cells: readonly string[]): string =>
     `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
   const rows = listVersionRows(report).map((cells) => row('td', cells));
   if (rows.length === 0) return [];
   return [
-    `<h2>Versions</h2><div class="wide"><table class="versions"><thead>${row('th', versionsHeader)}</thead>`,
-    `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${versionsNote}</p>`,
+    `<h2>${words.versions}</h2><div class="wide"><table class="versions"><thead>${row('th', words.versionsHeader)}</thead>`,
+    `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${words.versionsNote}</p>`,
   ];
 }
 
-function describeRecording({ recordedAt, version, machine, target }: ExperimentReport): string {
-  const where =
-    target === undefined ? 'The shop and the load ran' : `The shop was ${target}. The experiment ran`;
-  return `Recorded on ${recordedAt.slice(0, 10)} with Tristate ${version}. ${where} on one machine with ${machine.cores} cores.`;
-}
-
-function renderFigures(report: ExperimentReport): string {
+function renderFigures(report: ExperimentReport, words: PageWords): string {
   const names = report.variants.map(({ name }) => name);
   const head = names.map((name) => `<th scope="col">${names.length > 1 ? escapeHtml(name) : ''}</th>`);
   const rows = report.figures.map(
     (figure) =>
-      `<tr><th scope="row">${escapeHtml(labelOf(figure))}</th>${renderCells(figure, names, scaleOf(figure, report))}</tr>`,
+      `<tr><th scope="row">${escapeHtml(words.figure(figure))}</th>${renderCells(figure, names, scaleOf(figure, report))}</tr>`,
   );
   return [
     `<div class="wide"><table class="figures" style="--variants: ${names.length}"><thead><tr><th></th>${head.join('')}</tr></thead>`,
-    `<tbody>${rows.join('\n')}</tbody></table></div><p class="legend">${listNotes(report).map(escapeHtml).join('<br>')}</p>`,
+    `<tbody>${rows.join('\n')}</tbody></table></div>${words.notes(report)}`,
   ].join('\n');
 }
 
@@ -164,7 +156,7 @@ function renderCells({ spreads, unit, winner }: FigureReport, names: readonly st
 }
 
 /** The variants side by side, on common scales. Rounds without anything notable are folded. */
-function renderRounds(report: ExperimentReport): string[] {
+function renderRounds(report: ExperimentReport, words: PageWords): string[] {
   const { variants, rounds } = report;
   const shown = notableRounds(report);
   const compared = variants.flatMap(({ trials }) => trials.map(({ course }) => course));
@@ -178,64 +170,63 @@ function renderRounds(report: ExperimentReport): string[] {
       const parts =
         trial === undefined
           ? []
-          : [...plotTimeSeries(trial.course, compared).map(renderPlot), ...renderFailures(trial)];
+          : [
+              ...plotTimeSeries(trial.course, compared, words.plots).map(renderPlot),
+              ...renderFailures(trial, words),
+            ];
       rows = Math.max(rows, parts.length + 1);
       // A single variant has the room for a card for each plot.
-      return variants.length === 1 ? parts : `<h3>${titleOf(variant)}</h3>${parts.join('\n')}`;
+      return variants.length === 1 ? parts : `<h3>${titleOf(variant, words)}</h3>${parts.join('\n')}`;
     });
     const articles = cards.map((card) => `<article>${card}</article>`).join('\n');
     const grid = `<div class="variants${variants.length === 1 ? ' single' : ''}" style="--rows: ${rows}">${articles}</div>`;
-    if (folded.includes(round)) return `<details><summary>Round ${round}</summary>${grid}</details>`;
-    return `<h2>${rounds > 1 ? `Round ${round} over time` : 'Over time'}</h2>${grid}`;
+    if (folded.includes(round)) return `<details><summary>${words.round(round)}</summary>${grid}</details>`;
+    return `<h2>${words.overTime(rounds > 1 ? round : undefined)}</h2>${grid}`;
   });
 }
 
-function renderFailures(trial: TrialReport): string[] {
+function renderFailures(trial: TrialReport, words: PageWords): string[] {
   const row = (tag: string, cells: readonly string[]): string =>
     `<tr>${cells
       .slice(0, trial.course.retries ? 3 : 2)
       .map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`)
       .join('')}</tr>`;
   const rows = listFailures([trial]).map(({ reason, final, retried }) =>
-    row('td', [reason, formatFigure(final, 'count'), formatFigure(retried, 'count')]),
+    row('td', [words.reason(reason), formatFigure(final, 'count'), formatFigure(retried, 'count')]),
   );
   if (rows.length === 0) return [];
-  return [
-    `<table class="failures">${row('th', ['Failures', 'requests', 'retried'])}${rows.join('')}</table>`,
-  ];
+  return [`<table class="failures">${row('th', words.failuresHeader)}${rows.join('')}</table>`];
 }
 
-function titleOf({ name, stage }: VariantReport): string {
-  return escapeHtml(name) + (name.endsWith(String(stage)) ? '' : ` <span>stage ${stage}</span>`);
+function titleOf({ name, stage }: VariantReport, words: PageWords): string {
+  return escapeHtml(name) + (name.endsWith(String(stage)) ? '' : ` <span>${words.stage(stage)}</span>`);
 }
 
-function renderChecks(report: ExperimentReport): string {
+function renderChecks(report: ExperimentReport, words: PageWords): string {
   const { expectations, variants } = report;
   if (expectations.length === 0) return '';
   const rows = expectations.map((expectation) => {
-    const { verdict, variant, text } = expectation;
-    const cells = [
-      ...(variants.length > 1 ? [variant] : []),
-      text,
-      describeObserved(expectation, report),
-    ].map((cell) => `<td>${escapeHtml(cell)}</td>`);
+    const { verdict, variant } = expectation;
+    const cells = [...(variants.length > 1 ? [variant] : []), ...words.check(expectation, report)].map(
+      (cell) => `<td>${escapeHtml(cell)}</td>`,
+    );
     return `<tr class="${verdict}"><td title="${verdict}">${verdictSigns[verdict]}</td>${cells.join('')}</tr>`;
   });
-  return `<h2>Expectations</h2><p class="muted">${describeVerdict(report)}</p><div class="wide"><table class="checks">${rows.join('\n')}</table></div>`;
+  return `<h2>${words.expectations}</h2><p class="muted">${words.verdict(report)}</p><div class="wide"><table class="checks">${rows.join('\n')}</table></div>`;
 }
 
 /** Omits the variant of the case, because an order that has survived the fault would distract from the case. */
-function renderOrders({ variants, case: told }: ExperimentReport): string[] {
+function renderOrders({ variants, case: told }: ExperimentReport, words: PageWords): string[] {
   const diagrams = variants.flatMap((variant) => {
     const [order] = variant.trials.flatMap((trial) => trial.order ?? []);
     if (order === undefined || variant.name === told?.variant) return [];
-    const title = `${variants.length > 1 ? `${escapeHtml(variant.name)}: ` : ''}order ${escapeHtml(order.id)}`;
-    return `<summary>${title}</summary><pre class="diagram">${escapeHtml(drawDiagram(order.events, { width: 150 }))}</pre>`;
+    const title = `${variants.length > 1 ? `${escapeHtml(variant.name)}: ` : ''}${escapeHtml(words.order(order.id))}`;
+    return `<summary>${title}</summary><pre class="diagram">${alignWide(escapeHtml(drawDiagram(order.events, { width: 150, language: words.language })))}</pre>`;
   });
   if (diagrams.length === 0) return [];
   return [
-    '<h2>An order that a fault hit</h2>',
-    '<p class="muted">Time runs downwards. A process that was killed has lost its part of the events.</p>',
+    `<h2>${words.hitOrder}</h2>`,
+    `<p class="muted">${words.hitOrderNote}</p>`,
     ...diagrams.map((diagram, index) => `<details${index < 2 ? ' open' : ''}>${diagram}</details>`),
   ];
 }

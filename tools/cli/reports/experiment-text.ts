@@ -7,7 +7,7 @@ import type {
 } from '#contract/console/experiment.js';
 import { formatOffset } from '#input/clock-offset.js';
 import { formatCapacity } from '#rendering/capacity.js';
-import type { CaseLanguage } from '#rendering/case-text.js';
+import { listHits, type CaseLanguage } from '#rendering/case-text.js';
 import { hasManyErrors } from '#rendering/time-series.js';
 import { doubtMark, formatFigure, formatSpread } from '#rendering/figure-text.js';
 import { listWarnings } from '#rendering/warning-text.js';
@@ -152,6 +152,7 @@ export function listNotes(report: ExperimentReport): string[] {
   const isCutOff = figures.some(({ spreads }) => spreads.some((spread) => spread?.isLowerBound));
   return [
     ...(listCommandNotes(report) ?? [describeMethod(report)]),
+    ...listHits(report, 'en'),
     ...(hasErrors
       ? ['Latencies leave out errors and timeouts, so a variant that fails often can look fast.']
       : []),

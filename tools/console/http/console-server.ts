@@ -30,6 +30,8 @@ export function newConsoleServer({ sessions, logger, publicUrl }: ServerParts): 
   app.setNotFoundHandler((_request, reply) => sendProblem(reply, new ConsoleProblem('not-found')));
   app.setErrorHandler((error, _request, reply) => {
     if (error instanceof ConsoleProblem) return sendProblem(reply, error);
+    if (isCallersFault(error) && error.statusCode === 413)
+      return sendProblem(reply, new ConsoleProblem('too-large'));
     if (isCallersFault(error))
       return sendProblem(reply, new ConsoleProblem('validation-failed', error.message));
     logger.error({ err: error }, 'a request failed');
@@ -39,7 +41,7 @@ export function newConsoleServer({ sessions, logger, publicUrl }: ServerParts): 
 }
 
 /** Errors of Fastify, such as a body that is not JSON. */
-function isCallersFault(error: unknown): error is Error {
+function isCallersFault(error: unknown): error is Error & { statusCode: number } {
   return (
     error instanceof Error &&
     'statusCode' in error &&

@@ -74,7 +74,7 @@ export class Runs {
   }
 
   /** Resolves after the first event of the run. @throws ConsoleProblem if the file is invalid */
-  async startExperiment(file: ExperimentFile): Promise<Run> {
+  async startExperiment(file: ExperimentFile, language?: 'en' | 'zh'): Promise<Run> {
     this.rejectSecond();
     const { commandLine } = this.parts;
     // Visitors read the parameters of a run.
@@ -86,6 +86,7 @@ export class Runs {
     };
     const run = this.spawn(description, ({ path, reportPath }, output) => {
       const words = ['run', writeExperiment(path, file), '--events', '--html', reportPath];
+      if (language !== undefined) words.push('--lang', language);
       return commandLine.start(words, output, { cwd: path, shopOptions: commandLine.experimentOptions });
     });
     await this.begin(run);

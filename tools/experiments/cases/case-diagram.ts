@@ -2,7 +2,9 @@ import type { CaseOrder } from '#contract/console/customer-case.js';
 import type { StepMark } from '#contract/console/experiment.js';
 import { customer, withCustomer } from '#protocols/trace/customer.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
+import type { Words } from '../phrases.js';
 import type { Scene } from '../trial/scene.js';
+import { labelOf } from './case-cause.js';
 import { tell } from './case-phrases.js';
 import type { Attempt } from './purchase.js';
 
@@ -91,10 +93,16 @@ export async function traceOrder(
   const shown = all.slice(0, maxEvents);
   const events = hasStart(shown) ? withCalls(shown, calls) : shown;
   const endUs = Math.max(...events.map(({ atUs }) => atUs));
-  const moments = marks.flatMap(({ label, fromMs, toMs }) => [
-    { atUs: toUs(fromMs), text: label },
-    ...(toMs > fromMs && toUs(toMs) <= endUs ? [{ atUs: toUs(toMs), text: `end of: ${label}` }] : []),
-  ]);
+  const moments = marks.flatMap((mark) => {
+    const { fromMs, toMs } = mark;
+    const at = (atMs: number, { en, zh }: Words): CaseOrder['moments'][number] => ({
+      atUs: toUs(atMs),
+      text: en,
+      zh,
+    });
+    const hasEnded = toMs > fromMs && toUs(toMs) <= endUs;
+    return [at(fromMs, labelOf(mark)), ...(hasEnded ? [at(toMs, tell.endOf(labelOf(mark)))] : [])];
+  });
   const remark =
     all.length === 0
       ? tell.forgotten

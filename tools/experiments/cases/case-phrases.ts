@@ -19,6 +19,22 @@ export const tell = phrases(
     retried: (attempts: number) => `This request needed ${attempts} attempts`,
     slow: (time: string) => `This request took ${time}`,
 
+    cause: (clauses: string) => `Cause: ${clauses}.`,
+    likelyCause: (steps: string) =>
+      `No recorded message names the cause. These faults could reach the request: ${steps}.`,
+    unknownCause: 'The cause is unknown: no recorded message names it, and no fault reached the request.',
+    nextClause: '; ',
+    neverGot: (service: string, step: string) => `${service} never got ${step}`,
+    replyLost: (service: string, step: string) => `the response of ${service} to ${step} was lost`,
+    crashed: (service: string) => `${service} crashed`,
+    metFault: (service: string, action: string, step: string) =>
+      `${service} met the fault ${action} in ${step}`,
+    noResponse: (service: string, callee: string) => `${service} got no response from ${callee}`,
+    abortedAlone: (service: string) => `${service} heard nothing more, and aborted by itself`,
+    committedAlone: (service: string) => `${service} heard nothing more, and committed by itself`,
+    diverged: (services: string) => `so the outcome in ${services} differs from the coordinator's decision`,
+    endOf: (label: string) => `end of: ${label}`,
+
     order: (items: string) => `The customer orders ${items}`,
     priced: (items: string, price: string) => `${items} for ${price}`,
     otherOrder: (items: string) => `Another order of the same customer: ${items}`,
@@ -94,6 +110,20 @@ export const tell = phrases(
     failed: '这个请求没有成功',
     retried: (attempts) => `这个请求用了 ${attempts} 次尝试`,
     slow: (time) => `这个请求用了 ${time}`,
+
+    cause: (clauses) => `原因：${clauses}。`,
+    likelyCause: (steps) => `记录的消息没有指明原因。可能影响这个请求的故障：${steps}。`,
+    unknownCause: '原因未知：记录的消息没有指明原因，也没有故障影响这个请求。',
+    nextClause: '；',
+    neverGot: (service, step) => `${service} 没有收到 ${step}`,
+    replyLost: (service, step) => `${service} 对 ${step} 的响应丢失了`,
+    crashed: (service) => `${service} 崩溃了`,
+    metFault: (service, action, step) => `${service} 在 ${step} 中遇到故障 ${action}`,
+    noResponse: (service, callee) => `${service} 没有收到 ${callee} 的响应`,
+    abortedAlone: (service) => `${service} 再也没有收到消息，于是自行中止`,
+    committedAlone: (service) => `${service} 再也没有收到消息，于是自行提交`,
+    diverged: (services) => `因此 ${services} 的结果与协调者的决定不同`,
+    endOf: (label) => `结束：${label}`,
 
     order: (items) => `顾客订购 ${items}`,
     priced: (items, price) => `${items}，价格 ${price}`,

@@ -3,7 +3,6 @@ import type { ExpectationReport, ExperimentReport, TrialReport } from '#contract
 import { definitionOf, type Figure, type FigureName } from '../figures/catalogue.js';
 import { keyOf } from '../figures/figure.js';
 import type { Expectation, Experiment } from '../file/experiment.js';
-import { describeExpectation } from '../judge.js';
 import type { Scene } from '../trial/scene.js';
 import { findDamage, findRequestBehind, type Example } from './find-example.js';
 import { tellCase } from './tell-case.js';
@@ -93,7 +92,9 @@ export class Casebook {
     const found =
       unmet.length > 0
         ? unmet.flatMap((check) =>
-            this.subjectsBehind(check).flatMap((subject) => this.find(check.variant, subject) ?? []),
+            this.subjectsBehind(check, checks.indexOf(check)).flatMap(
+              (subject) => this.find(check.variant, subject) ?? [],
+            ),
           )
         : this.cases.map(({ told }) => told).filter(({ kind }) => damageKinds.includes(kind));
     const rankOf = ({ kind }: CustomerCase): number =>
@@ -101,13 +102,12 @@ export class Casebook {
     return found.sort((one, other) => rankOf(one) - rankOf(other))[0];
   }
 
-  private subjectsBehind({ code, text }: ExpectationReport): string[] {
+  /** @param index the place of the check in the report, which has one check for each expectation and variant */
+  private subjectsBehind({ code }: ExpectationReport, index: number): string[] {
     if (code !== undefined)
       return ['wrong-answer', ...(code === 'books' ? ['lost-order', 'damaged-order'] : ['command'])];
-    return this.experiment.expectations
-      .filter((one) => describeExpectation(one).en === text)
-      .flatMap(subjectsOf)
-      .map(nameOf);
+    const expectation = this.experiment.expectations.flatMap((one) => one.variants.map(() => one))[index];
+    return expectation === undefined ? [] : subjectsOf(expectation).map(nameOf);
   }
 
   private find(variant: string, subject: string): CustomerCase | undefined {

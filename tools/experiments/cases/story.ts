@@ -7,6 +7,7 @@ import { formatMoney } from '#rendering/money.js';
 import type { Text, Words } from '../phrases.js';
 import { describeItems } from '../trial/request-content.js';
 import type { Scene } from '../trial/scene.js';
+import { labelOf } from './case-cause.js';
 import { tell } from './case-phrases.js';
 import type { Attempt, Purchase } from './purchase.js';
 
@@ -27,12 +28,13 @@ export function nearestSteps({ seen: { marks = [] } }: Scene, atMs: number, unti
     .slice(0, maxSteps);
 }
 
-export function tellStep({ verb, label, fromMs, toMs }: StepMark): StoryLine {
+export function tellStep(mark: StepMark): StoryLine {
+  const { verb, label, fromMs, toMs } = mark;
   const until = toMs > fromMs ? tell.until(formatMoment(toMs)) : '';
   return {
     atMs: fromMs,
     actor: 'fault',
-    text: tell.step(verb === 'command' ? tell.command(label) : label, until),
+    text: tell.step(verb === 'command' ? tell.command(label) : labelOf(mark), until),
   };
 }
 

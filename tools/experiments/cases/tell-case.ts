@@ -4,7 +4,8 @@ import { formatMoney } from '#rendering/money.js';
 import type { Words } from '../phrases.js';
 import type { Scene } from '../trial/scene.js';
 import { describeBooks, nameInvariant, readOrders, type StoredOrder } from './case-books.js';
-import { traceOrder } from './case-diagram.js';
+import { selectTouching, tellCause } from './case-cause.js';
+import { readEvents, traceOrder } from './case-diagram.js';
 import { tell } from './case-phrases.js';
 import { listOverlapping, type Example } from './find-example.js';
 import { purchaseOfRequest, purchaseOfStaleRead } from './purchase.js';
@@ -28,7 +29,9 @@ export async function tellCase(
   // A later fault can still lose or damage an order, but cannot change an answer.
   const isAboutAnswer = kind.endsWith('-request') || kind === 'stale-read' || kind === 'double-charge';
   const untilMs = isAboutAnswer ? (attempts.at(-1)?.endedAtMs ?? Infinity) : Infinity;
-  const marks = nearestSteps(scene, attempts[0]?.sentAtMs ?? 0, untilMs);
+  const drawn = stored?.filter(({ id }) => id === (orderId ?? id)).slice(0, maxDiagrams) ?? [];
+  const events = (await Promise.all(drawn.map(({ id }) => readEvents(scene, id)))).flat();
+  const marks = selectTouching(nearestSteps(scene, attempts[0]?.sentAtMs ?? 0, untilMs), events);
   const story = [
     ...marks.map(tellStep),
     ...(await tellPromotions(scene, untilMs)),
@@ -38,7 +41,7 @@ export async function tellCase(
   for (const other of isSuspected && request ? listOverlapping(scene, request).slice(0, maxOtherOrders) : [])
     story.push(...(await tellPurchase(scene, purchaseOfRequest(scene, other), tell.otherOrder)));
   const orders: CaseOrder[] = [];
-  for (const { id, key } of stored?.filter(({ id }) => id === (orderId ?? id)).slice(0, maxDiagrams) ?? [])
+  for (const { id, key } of drawn)
     orders.push(
       await traceOrder(
         scene,
@@ -51,6 +54,7 @@ export async function tellCase(
   return {
     kind,
     title: titleOf(example, stored ?? []),
+    cause: tellCause(marks, events),
     story: inOrderOfTime(story),
     books: [
       ...(await describeBooks(scene, purchase, stored)),

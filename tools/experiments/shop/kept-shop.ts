@@ -39,6 +39,9 @@ export async function listCommands(
       ...orders.map(({ id }) => tristate(`transaction ${id}`)),
       ...ofDatabases.flat(),
     ],
+    repairs: shop.host.can.has('control-plane')
+      ? orders.map(({ id }) => tristate(`transaction repair ${id}`))
+      : [],
     stop: tristate('down --delete-data'),
   };
 }

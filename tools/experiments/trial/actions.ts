@@ -31,6 +31,8 @@ export interface Effect {
   offsetsMs?: Readonly<Record<string, number>>;
   /** The number of orders that a `repair` action has completed or undone. Set once `end` has resolved. */
   repairedOrders?: number;
+  /** The number of times that a `fault` action has acted. Set once `end` has resolved. */
+  hits?: number;
 }
 
 /** A fault outlives its step by this time if nothing ends it, so that it is still listed when it is asked for. */
@@ -144,12 +146,15 @@ async function addFault(
   const percent = Math.round(share * 100);
   const { id } = await faults.add({ point, action, durationMs, process, nth, times, percent, ttlMs });
   const clear = endOnce(host, () => faults.clear(id));
-  return {
+  const effect: Effect = {
     end: async () => {
       await clear();
-      return faults.hasActed(id);
+      const { faults: active, ended } = await faults.list();
+      effect.hits = [...active, ...ended].find((one) => one.id === id)?.acted ?? 0;
+      return effect.hits > 0;
     },
   };
+  return effect;
 }
 
 /** `slow inventory-2 by 200ms` */

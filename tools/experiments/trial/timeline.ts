@@ -6,6 +6,7 @@ import { formatTime } from '../figures/figure.js';
 import type { Action, Step } from '../file/experiment.js';
 import { canTake } from '../shop/check-offer.js';
 import { resolveTarget } from '../shop/targets.js';
+import { describeEvent } from './action-words.js';
 import { beginAction, describeAction, type ActionContext, type Effect } from './actions.js';
 
 /** A step of the experiment's timeline, such as a kill: its plan, and the record of what happened. */
@@ -82,13 +83,19 @@ async function runStep(
   try {
     const targets = await resolveAll(words, context);
     const resolved = await resolveFarEnds(action, context);
-    mark = { ...mark, label: describeAction(resolved, targets), targets };
+    mark = {
+      ...mark,
+      label: describeAction(resolved, targets),
+      zh: describeEvent(resolved, targets).zh,
+      targets,
+    };
     const forMs = step.forMs ?? clock.durationMs - atMs;
     const effect = await beginAction(resolved, { targets, forMs }, context);
     const fromMs = Math.round(clock.nowMs);
     const { acted, toMs } = await awaitEnd(effect, step, fromMs, clock);
     mark = withOffsets({ ...mark, fromMs, toMs, acted }, effect);
-    const { repairedOrders } = effect;
+    const { repairedOrders, hits } = effect;
+    if (hits !== undefined) mark = { ...mark, hits };
     if (repairedOrders !== undefined) mark = { ...mark, repairedOrders, label: `repair (${repairedOrders})` };
     const why =
       verb === 'clock' ? 'a process did not report the offset' : 'no request of the load reached it';

@@ -1,7 +1,7 @@
 import { assertNever } from '../../assert.js';
 import type { ConsensusStep, What } from '../protocol-event.js';
 import type { Style } from './diagram-row.js';
-import { knowledge } from './describe-timeout.js';
+import { diagramWords, type DiagramWords } from './diagram-words.js';
 
 export interface Description {
   readonly symbol: string;
@@ -9,11 +9,16 @@ export interface Description {
   readonly style: Style;
 }
 
-export const legend =
-  '▪ log record (! forced)   ● branch   ↯ fault   ☠ crash   ✗ no receipt recorded   ┄ in flight   ▲ takeover   ■ end';
-
-/** Symbol and text of an event in the lane of its process. */
-export function describeEvent(what: What): Description {
+/**
+ * Symbol and text of an event in the lane of its process.
+ *
+ * @param serviceOf returns the service of a branch, if the events name it
+ */
+export function describeEvent(
+  what: What,
+  words: DiagramWords = diagramWords.en,
+  serviceOf: (branch: number) => string | undefined = () => undefined,
+): Description {
   switch (what.kind) {
     case 'sent':
     case 'received':
@@ -21,7 +26,7 @@ export function describeEvent(what: What): Description {
     case 'logged':
       return {
         symbol: '▪',
-        text: `log ${what.record}${what.forced ? '!' : ''}`,
+        text: `${words.logged(what.record)}${what.forced ? '!' : ''}`,
         style: what.forced ? 'strong' : 'plain',
       };
     case 'did':
@@ -29,70 +34,42 @@ export function describeEvent(what: What): Description {
         symbol: '●',
         text:
           [what.service, what.action, what.state].filter((part) => part !== undefined).join(': ') +
-          (what.setSize === undefined ? '' : `, batch of ${what.setSize}`),
+          (what.setSize === undefined ? '' : words.batch(what.setSize)),
         style: 'good',
       };
     case 'began':
-      return {
-        symbol: '▷',
-        text: what.protocol === 'local' ? 'one local transaction' : 'one local transaction after the other',
-        style: 'strong',
-      };
+      return { symbol: '▷', text: words.began[what.protocol], style: 'strong' };
     case 'no-response':
-      return describeMissingResponse(what);
+      return { symbol: what.outcome === 'timeout' ? '?' : '✗', text: words.noResponse(what), style: 'bad' };
     case 'turned-away':
-      return { symbol: '⊘', text: `rejects ${what.message} from ${what.from}: ${what.code}`, style: 'bad' };
+      return { symbol: '⊘', text: words.turnedAway(what), style: 'bad' };
     case 'fault':
-      return what.action === 'crash'
-        ? { symbol: '☠', text: `crash at ${what.point}`, style: 'bad' }
-        : { symbol: '↯', text: `${what.action} at ${what.point}`, style: 'bad' };
-    case 'took-over': {
-      const found = what.records.length === 0 ? 'nothing' : what.records.join(', ');
-      return { symbol: '▲', text: `takes over, term ${what.term}; the log has ${found}`, style: 'strong' };
-    }
+      return { symbol: what.action === 'crash' ? '☠' : '↯', text: words.fault(what), style: 'bad' };
+    case 'took-over':
+      return { symbol: '▲', text: words.tookOver(what), style: 'strong' };
     case 'decided-alone':
-      return {
-        symbol: '◆',
-        text: `${what.decision === 'committed' ? 'commits' : 'aborts'} by itself`,
-        style: 'strong',
-      };
+      return { symbol: '◆', text: words.decidedAlone[what.decision], style: 'strong' };
     case 'consensus':
       return describeConsensus(what);
-    case 'diverged':
-      return {
-        symbol: '≠',
-        text: `diverged in branch ${what.branches.join(', ')}: ${what.detail}`,
-        style: 'bad',
-      };
+    case 'diverged': {
+      const services = what.branches.map((branch) => serviceOf(branch) ?? words.branch(branch));
+      return { symbol: '≠', text: words.diverged(services.join(', ')), style: 'bad' };
+    }
     case 'ended':
-      return { symbol: '■', text: `end: ${what.outcome}`, style: 'strong' };
+      return { symbol: '■', text: words.ended(what.outcome), style: 'strong' };
     case 'crashed':
-      return { symbol: '☠', text: 'ended', style: 'bad' };
+      return { symbol: '☠', text: words.crashed, style: 'bad' };
     case 'restarted':
-      return { symbol: '○', text: 'restarts', style: 'good' };
+      return { symbol: '○', text: words.restarted, style: 'good' };
     case 'knows':
       return {
         symbol: what.outcome === 'timeout' ? '?' : '●',
-        text: knowledge[what.outcome],
+        text: words.knowledge[what.outcome],
         style: 'strong',
       };
     default:
       return assertNever(what);
   }
-}
-
-function describeMissingResponse({
-  outcome,
-  from,
-  message,
-}: Extract<What, { kind: 'no-response' }>): Description {
-  return outcome === 'timeout'
-    ? {
-        symbol: '?',
-        text: `timeout: ${from} did not respond to ${message}, its outcome is unknown`,
-        style: 'bad',
-      }
-    : { symbol: '✗', text: `failure: ${message} did not reach ${from}`, style: 'bad' };
 }
 
 function describeConsensus({ step, number, value }: ConsensusStep): Description {

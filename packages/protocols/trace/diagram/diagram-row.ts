@@ -1,3 +1,5 @@
+import { wideCharacters } from './wrap.js';
+
 export type Style = 'plain' | 'faint' | 'strong' | 'good' | 'bad';
 
 const codes: Record<Style, string> = { plain: '', faint: '2', strong: '1', good: '32', bad: '31' };
@@ -8,7 +10,9 @@ export class DiagramRow {
 
   put(column: number, text: string, style: Style = 'plain'): this {
     while (this.cells.length < column) this.cells.push({ character: ' ', style: 'plain' });
-    [...text].forEach((character, offset) => {
+    // The second column of a wide character stays empty.
+    const cells = [...text].flatMap((one) => (wideCharacters.test(one) ? [one, ''] : one));
+    cells.forEach((character, offset) => {
       this.cells[column + offset] = { character, style };
     });
     return this;

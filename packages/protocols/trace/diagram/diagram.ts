@@ -1,10 +1,11 @@
 import type { ProtocolEvent } from '../protocol-event.js';
 import type { Message, Step } from '../causal-order.js';
-import { describeEvent, legend, type Description } from './describe-event.js';
+import { describeEvent, type Description } from './describe-event.js';
 import { DiagramRow } from './diagram-row.js';
-import { laneOf, lanesOf } from '../lanes.js';
+import { diagramWords, type DiagramWords } from './diagram-words.js';
+import { laneOf, lanesOf, serviceOfBranch } from '../lanes.js';
 import { timelineOf, type PauseEntry } from '../timeline.js';
-import { wrap } from './wrap.js';
+import { columnsOf, wrap } from './wrap.js';
 
 export interface DiagramOptions {
   readonly width?: number;
@@ -12,6 +13,8 @@ export interface DiagramOptions {
   /** Processes from left to right, if the diagram shows no order. */
   readonly lanes?: readonly string[];
   readonly legend?: string;
+  /** Default: English. */
+  readonly language?: 'en' | 'zh';
   /** The time that is drawn as 0 ms. Default: the time of the first event. */
   readonly startUs?: number;
   /** Moments that belong to no lane, such as a fault of the database. Each is a line across all lanes. */
@@ -21,6 +24,7 @@ export interface DiagramOptions {
 export interface Moment {
   readonly atUs: number;
   readonly text: string;
+  readonly zh?: string | undefined;
 }
 
 const defaultWidth = 120;
@@ -35,7 +39,7 @@ const widestPitch = 22;
  * the first event at the left, causes above effects.
  */
 export function drawDiagram(events: readonly ProtocolEvent[], options: DiagramOptions = {}): string {
-  if (events.length === 0) return '(nothing was recorded)\n';
+  if (events.length === 0) return `${diagramWords[options.language ?? 'en'].nothing}\n`;
   return new Diagram(events, options).draw();
 }
 
@@ -54,6 +58,7 @@ class Diagram {
   private moments: readonly Moment[];
 
   private readonly width: number;
+  private readonly say: DiagramWords;
 
   constructor(
     private readonly events: readonly ProtocolEvent[],
@@ -61,6 +66,7 @@ class Diagram {
   ) {
     const { width = defaultWidth } = options;
     this.width = width;
+    this.say = diagramWords[options.language ?? 'en'];
     this.startUs = options.startUs;
     this.moments = [...(options.moments ?? [])].sort((a, b) => a.atUs - b.atUs);
     this.lanes = options.lanes ?? lanesOf(events);
@@ -81,14 +87,14 @@ class Diagram {
       this.startUs ??= step.atUs;
       this.momentsUntil(step.atUs);
       this.lastUs = step.atUs;
-      this.step(step, times > 1 ? `, ${times} times until ${this.offsetMs(untilUs)}` : '');
+      this.step(step, times > 1 ? this.say.repeats(times, this.offsetMs(untilUs)) : '');
       if (step.kind !== 'local' || lostTo === undefined) continue;
       const ends = { from: step.event.process, to: lostTo, sentAtUs: step.atUs, receivedAtUs: undefined };
-      this.step({ kind: 'lost', atUs: step.atUs, message: { ...ends, text: 'response lost' } }, '');
+      this.step({ kind: 'lost', atUs: step.atUs, message: { ...ends, text: this.say.responseLost } }, '');
     }
     this.momentsUntil(Infinity);
     const lines = this.rows.map((row) => row.toString(this.options.colour ?? false));
-    return `${[...lines, '', this.options.legend ?? legend].join('\n')}\n`;
+    return `${[...lines, '', this.options.legend ?? this.say.legend].join('\n')}\n`;
   }
 
   /** Names that are wider than a lane alternate between two lines. */
@@ -106,10 +112,12 @@ class Diagram {
   }
 
   private momentsUntil(untilUs: number): void {
-    for (const { atUs, text } of this.moments.filter((moment) => moment.atUs <= untilUs)) {
+    for (const { atUs, text: en, zh = en } of this.moments.filter((moment) => moment.atUs <= untilUs)) {
+      const text = this.options.language === 'zh' ? zh : en;
       this.lastUs = atUs;
       const label = `══ ↯ ${shortened(text, this.width - firstLane - 8)} ══`;
-      const line = label.padEnd(this.column(this.lanes.length - 1) - firstLane + 1, '═');
+      const columns = this.column(this.lanes.length - 1) - firstLane + 1;
+      const line = label + '═'.repeat(Math.max(0, columns - columnsOf(label)));
       this.rows.push(this.newRow(true).put(firstLane, line, 'bad'));
     }
     this.moments = this.moments.filter(({ atUs }) => atUs > untilUs);
@@ -119,7 +127,7 @@ class Diagram {
     const row = new DiagramRow().put(firstLane - 3, '⋮', 'faint');
     this.states.forEach((state, lane) => row.put(this.column(lane), state === 'gone' ? ' ' : '┊', 'faint'));
     row.put(this.column(this.lanes.length - 1) + 3, `${(us / 1e6).toFixed(1)} s`, 'faint');
-    if (isCustomerWaiting) row.put(this.column(0) + 2, 'the customer waits ', 'strong');
+    if (isCustomerWaiting) row.put(this.column(0) + 2, `${this.say.customerWaits} `, 'strong');
     this.rows.push(row);
   }
 
@@ -130,7 +138,7 @@ class Diagram {
     const to = laneOf(message.to, this.lanes);
     if (to === undefined) return;
     if (from === undefined)
-      return this.words(to, { symbol: '◦', text: `${message.text}, unknown sender`, style: 'plain' });
+      return this.words(to, { symbol: '◦', text: this.say.unknownSender(message.text), style: 'plain' });
     if (step.kind !== 'received') this.states[from] = 'runs';
     if (step.kind === 'received' || step.kind === 'delivered') this.states[to] = 'runs';
     if (from === to) return this.words(from, { symbol: '↻', text: message.text, style: 'plain' });
@@ -142,7 +150,9 @@ class Diagram {
     const lane = laneOf(process, this.lanes);
     if (lane === undefined) return;
     this.states[lane] = 'runs';
-    const { symbol, text, style } = describeEvent(what);
+    const { symbol, text, style } = describeEvent(what, this.say, (branch) =>
+      serviceOfBranch(this.events, branch),
+    );
     this.words(lane, { symbol, text: `${text}${repeats}`, style });
     if (what.kind === 'crashed' || (what.kind === 'fault' && what.action === 'crash'))
       this.states[lane] = 'gone';
@@ -153,11 +163,11 @@ class Diagram {
   private words(lane: number, { symbol, text, style }: Description): void {
     const column = this.column(lane);
     const [right, left] = [this.width - column - 2, column - firstLane - 1];
-    const onRight = text.length <= right || right >= left;
+    const onRight = columnsOf(text) <= right || right >= left;
     const lines = wrap(text, onRight ? right : left);
     lines.forEach((line, index) => {
       const row = this.newRow(index === 0).put(column, index === 0 ? symbol : bars.runs, style);
-      row.put(onRight ? column + 2 : column - 1 - line.length, line, style);
+      row.put(onRight ? column + 2 : column - 1 - columnsOf(line), line, style);
       this.rows.push(row);
     });
   }
@@ -187,7 +197,7 @@ class Diagram {
     if (kind === 'sent') row.put(rightward ? end - 3 : start + 1, '┄┄┄', style);
     this.label(
       row,
-      labelsOf(kind, message, again, this.offsetMs(message.sentAtUs)),
+      labelsOf(kind, message, again ? this.say.again : this.say.sentAt(this.offsetMs(message.sentAtUs))),
       { start, end, rightward },
       style,
     );
@@ -201,16 +211,21 @@ class Diagram {
     { start, end, rightward }: { start: number; end: number; rightward: boolean },
     style: Description['style'],
   ): void {
-    const onArrow = texts.find((text) => text.length + 4 <= end - start);
+    const onArrow = texts.find((text) => columnsOf(text) + 4 <= end - start);
     if (onArrow !== undefined) {
-      const indent = onArrow.length + 6 <= end - start ? 2 : 1;
-      row.put(rightward ? start + indent : end - indent - 1 - onArrow.length, ` ${onArrow} `, style);
+      const indent = columnsOf(onArrow) + 6 <= end - start ? 2 : 1;
+      row.put(rightward ? start + indent : end - indent - 1 - columnsOf(onArrow), ` ${onArrow} `, style);
       return;
     }
     const text = texts[0] ?? '';
     const room = this.width - end - 2;
-    if (text.length <= room || room >= start - firstLane) row.put(end + 2, shortened(text, room), style);
-    else row.put(Math.max(firstLane, start - 1 - text.length), shortened(text, start - firstLane - 1), style);
+    if (columnsOf(text) <= room || room >= start - firstLane) row.put(end + 2, shortened(text, room), style);
+    else
+      row.put(
+        Math.max(firstLane, start - 1 - columnsOf(text)),
+        shortened(text, start - firstLane - 1),
+        style,
+      );
   }
 
   private newRow(timed: boolean): DiagramRow {
@@ -230,16 +245,10 @@ class Diagram {
 }
 
 /** Possible labels of an arrow, the longest first. */
-function labelsOf(
-  kind: Exclude<Step['kind'], 'local'>,
-  { text }: Message,
-  again: boolean,
-  sentAt: string,
-): string[] {
+function labelsOf(kind: Exclude<Step['kind'], 'local'>, { text }: Message, suffix: string): string[] {
   // On a short arrow, `done` replaces `prepare: done`.
   const short = text.replace(/^[\w-]+: /, '');
   if (kind !== 'received') return [text, short];
-  const suffix = again ? ', again' : `, sent at ${sentAt}`;
   return [`${text}${suffix}`, `${short}${suffix}`, text, short];
 }
 

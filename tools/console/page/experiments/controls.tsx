@@ -10,6 +10,8 @@ import { activeRun, shop } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { isOperator } from '../shell/session.js';
 import { texts } from './texts.js';
+import { OriginalText } from '../parts/original-text.js';
+import { language } from '../shell/language.js';
 
 interface ControlsProps {
   readonly file: ExperimentFile;
@@ -37,7 +39,9 @@ export function Controls({ file, active, onCheck, reset }: ControlsProps): JSX.E
     onCheck(result);
     return 'valid' in result;
   };
-  const start = async (): Promise<unknown> => (await check()) && call('POST', '/api/experiments/runs', file);
+  const start = async (): Promise<unknown> =>
+    (await check()) &&
+    call('POST', `/api/experiments/runs${language.value === 'zh' ? '?lang=zh' : ''}`, file);
   const canAct = isOperator.value && !isBusy.value;
   const other = active === undefined ? activeRun.value : undefined;
   return (
@@ -89,7 +93,7 @@ function Status({ problem, other }: StatusProps): JSX.Element {
   if (problem !== undefined)
     return (
       <>
-        {describeProblem(problem.code)} <code>{problem.detail}</code>
+        {describeProblem(problem.code)} <OriginalText text={problem.detail} />
       </>
     );
   if (other !== undefined) return <OtherRun run={other} />;

@@ -4,6 +4,7 @@ import type { FileProblem } from '#contract/console/experiment.js';
 import type { ExperimentCheck } from '#contract/console/experiment-runs.js';
 import { Phrase } from './phrase.js';
 import { texts } from './texts.js';
+import { OriginalText } from '../parts/original-text.js';
 
 interface EditorProps {
   readonly text: string;
@@ -30,7 +31,11 @@ export function Editor({ text, edit, check, isHidden }: EditorProps): JSX.Elemen
     <>
       <div role="status">
         {check !== undefined && 'valid' in check && <p>✓ {t.valid(check.trials, check.loadSeconds)}</p>}
-        {check !== undefined && 'error' in check && problems.length === 0 && <p lang="en">✗ {check.error}</p>}
+        {check !== undefined && 'error' in check && problems.length === 0 && (
+          <p>
+            ✗ {t.unfinished} <OriginalText text={check.error} />
+          </p>
+        )}
         {problems.map((problem, index) => (
           <p key={index}>
             <button type="button" onClick={() => goTo(problem)}>

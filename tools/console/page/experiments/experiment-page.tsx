@@ -1,5 +1,6 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import type { ExperimentReport } from '#contract/console/experiment.js';
 import type { ExperimentCheck, ShippedExperiment } from '#contract/console/experiment-runs.js';
 import { maskedValue } from '#input/masked-value.js';
 import { runOf, summaries } from '../runs/run-store.js';
@@ -7,8 +8,10 @@ import { language } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { isActive, run as liveRun } from '../shell/live.js';
 import { Controls } from './controls.js';
+import { CaseDiagrams } from './customer-case.js';
 import { Editor } from './editor.js';
 import { eventsOf, isRunOf } from './experiment-run.js';
+import { Phrase } from './phrase.js';
 import { Progress } from './progress.js';
 import { Plots, Result } from './result.js';
 import { texts, textsOf } from './texts.js';
@@ -71,14 +74,23 @@ export function ExperimentPage({ experiment }: { readonly experiment: ShippedExp
         {run !== undefined && report !== undefined && (
           <>
             {!isTextOfRun(text, String(run.parameters['text'])) && <p class="muted">{t.outdated}</p>}
-            {report.question !== experiment.question && <h2 translate={false}>{report.question}</h2>}
+            {report.question !== experiment.question && <Question report={report} />}
             <Result run={run} report={report} />
           </>
         )}
         {run !== undefined && <Progress run={run} />}
       </section>
+      {report !== undefined && <CaseDiagrams report={report} />}
       {report !== undefined && <Plots key={run?.id} report={report} />}
     </div>
+  );
+}
+
+function Question({ report: { question, zh } }: { readonly report: ExperimentReport }): JSX.Element {
+  return (
+    <h2>
+      <Phrase text={question} zh={zh?.question} />
+    </h2>
   );
 }
 

@@ -1,28 +1,24 @@
-import { signal, useSignal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
 import type { ShippedExperiment } from '#contract/console/experiment-runs.js';
 import { StrategiesLink } from '../parts/strategies-link.js';
 import { path } from '../shell/address.js';
-import { call, type ApiError } from '../shell/api.js';
+import { call } from '../shell/api.js';
 import { Link } from '../shell/link.js';
 import { activeRun } from '../shell/live.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { ExperimentPage } from './experiment-page.js';
 import { isRunOf } from './experiment-run.js';
 import { texts, textsOf } from './texts.js';
+import { useLoad } from '../shell/loading.js';
 
 const shipped = signal<readonly ShippedExperiment[] | undefined>(undefined);
 
 export function Screen(): JSX.Element {
   const t = texts();
-  const problem = useSignal<string | undefined>(undefined);
-  useEffect(() => {
-    call<readonly ShippedExperiment[]>('GET', '/api/experiments').then(
-      (read) => (shipped.value = read),
-      ({ code }: ApiError) => (problem.value = code),
-    );
-  }, []);
+  const problem = useLoad(async () => {
+    shipped.value = await call<readonly ShippedExperiment[]>('GET', '/api/experiments');
+  });
   const [, , name = ''] = path.value.split('/');
   const all = shipped.value;
   if (all === undefined)

@@ -5,6 +5,7 @@ import { isActive } from '../shell/live.js';
 import { eventsOf } from './experiment-run.js';
 import { Phrase } from './phrase.js';
 import { texts } from './texts.js';
+import { OriginalText } from '../parts/original-text.js';
 
 /** The trial and the phase of a run, or why it has no result. */
 export function Progress({ run }: { readonly run: RunState }): JSX.Element {
@@ -22,7 +23,7 @@ export function Progress({ run }: { readonly run: RunState }): JSX.Element {
       {run.state === 'stopped' && <p role="status">{t.stopped}</p>}
       {run.state === 'failed' && !hasResult && (
         <p role="alert">
-          {t.unfinished} <code>{unfinished?.error ?? run.error}</code>
+          {t.unfinished} <OriginalText text={unfinished?.error ?? run.error} />
         </p>
       )}
     </div>

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import type { ExperimentReport, FigureReport } from '#contract/console/experiment.js';
 import type { RunSummary } from '#contract/console/runs.js';
 import { formatCapacity } from '#rendering/capacity.js';
+import { listHits } from '#rendering/case-text.js';
 import { limitsInChinese } from '#rendering/chinese-details.js';
 import { doubtMark, formatMedian, formatRange } from '#rendering/figure-text.js';
 import { notableRounds } from '#rendering/notable-rounds.js';
@@ -33,6 +34,11 @@ export function Result({ run, report }: ReportProps & { readonly run: RunSummary
       <Warnings texts={listWarnings(report, reportWords().warnings)} />
       <Figures report={report} />
       <p class="muted">{rounds === 1 ? t.oneRound : t.method(rounds)}</p>
+      {listHits(report, language.value).map((line) => (
+        <p key={line} class="muted" translate={false}>
+          {line}
+        </p>
+      ))}
       <Limits report={report} />
       {expectations.length > 0 && <Expectations report={report} />}
       {run.hasReport && (

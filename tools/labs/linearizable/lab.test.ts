@@ -89,3 +89,8 @@ test('a history of 200 MB is refused by its size', async () => {
     reason: expect.stringContaining('limit of 128 MiB'),
   });
 });
+
+test('without a file, the lab finds the stale read of its example', async () => {
+  const result = await linearizableLab.run({} as LabHost, linearizableLab.params.parse({}), () => undefined);
+  expect(result).toMatchObject({ verdict: 'not-linearizable', operations: 4 });
+});

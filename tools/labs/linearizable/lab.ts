@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { Failure } from '#client/failure.js';
+import { repositoryRoot } from '#launcher/repository.js';
 import { checkLinearizability, type RegisterValue } from '#protocols/consistency/linearizability.js';
 import type { Lab, Step, Verdict } from '../shared/lab.js';
 import { readHistory, type HistoryNote, type RecordedOperation } from './read-history.js';
@@ -40,7 +41,11 @@ export type LinearizableEvent =
   | Verdict<'not-linearizable', Contradiction>
   | Verdict<'unknown', { readonly reason: string }>;
 
-const params = z.strictObject({ history: z.string().min(1) });
+/** This name selects the shipped history, in which a read returns an older value than the read before it. */
+const example = 'example';
+const exampleFile = `${repositoryRoot}/examples/histories/stale-read.jsonl`;
+
+const params = z.strictObject({ history: z.string().min(1).default(example) });
 
 /** Judges a recorded history. It needs no shop. */
 export const linearizableLab: Lab<typeof params, LinearizableEvent, LinearizableResult> = {
@@ -53,7 +58,7 @@ export const linearizableLab: Lab<typeof params, LinearizableEvent, Linearizable
     let keys: Map<string, RecordedOperation[]>;
     const notes: HistoryNote[] = [];
     try {
-      keys = await readHistory(history, (note) => notes.push(note));
+      keys = await readHistory(history === example ? exampleFile : history, (note) => notes.push(note));
     } catch (error) {
       // Without a history there is no verdict. The exit code for "not linearizable" would be wrong.
       if (!(error instanceof Failure)) throw error;

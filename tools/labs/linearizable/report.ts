@@ -13,7 +13,9 @@ const noteTexts: Readonly<Record<HistoryNote, string>> = {
 
 export const linearizableReport: LabReport = labReport(linearizableLab, {
   summary: 'decide whether a recorded history of a register is linearizable',
-  params: { history: 'file with one JSON object a line, or with a JSON array of them' },
+  params: {
+    history: 'file with one JSON object a line, or with a JSON array of them; `example` has a stale read',
+  },
   help: `Format:
   {"process": 0, "type": "invoke", "f": "write", "value": 3}
   {"process": 1, "type": "invoke", "f": "cas", "value": [3, 4]}

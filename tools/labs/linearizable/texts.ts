@@ -9,7 +9,7 @@ export const en: Texts = {
   topic: 'Linearizability',
   question: 'Did this database lie?',
   explanation: 'A checker searches for an order of all recorded reads and writes that explains each result.',
-  params: { history: 'File of the history' },
+  params: { history: 'File of the history, or “example”' },
   steps: {
     'read-history': ({ history = 'the history' }) => `reading ${history}`,
     search: ({ operations }) =>
@@ -27,14 +27,15 @@ export const zh: Texts = {
   topic: '线性一致性',
   question: '这个数据库说谎了吗？',
   explanation: '检查器为所有记录的读写寻找一个顺序，使每个结果都说得通。',
-  params: { history: '历史记录文件' },
+  params: { history: '历史记录文件，或 example' },
   steps: {
     'read-history': () => '读取历史记录',
     search: ({ operations }) => `为 ${whole(operations)} 个操作寻找顺序`,
   },
   verdicts: {
     linearizable: () => '可线性化：存在一个顺序能解释所有结果。',
-    'not-linearizable': ({ key, lines }) => `不可线性化：第 ${whole(lines[1])} 行对 ${key} 的操作无法解释。`,
-    unknown: ({ reason }) => `未知：${reason}`,
+    'not-linearizable': ({ key, lines }) =>
+      `不可线性化：第 ${whole(lines[1])} 行${key === '' ? '' : `对 ${key} `}的操作无法解释。`,
+    unknown: () => '未知：历史记录无法读取，或搜索达到了上限。在终端运行上面的命令可以看到原因。',
   },
 };

@@ -44,11 +44,6 @@ export class CachePerDatabase<Value> {
     return this.use((cache) => cache.read(id, requirement));
   }
 
-  readLocally(id: string, requirement: CacheRequirement): Found<Value> | undefined {
-    this.checkIfDue();
-    return this.waiting === undefined ? this.cache.readLocally(id, requirement) : undefined;
-  }
-
   peek(id: string): Promise<Found<Value> | undefined> {
     return this.use((cache) => cache.peek(id));
   }

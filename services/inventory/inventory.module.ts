@@ -28,7 +28,6 @@ import { Settings } from '#service-kit/settings/settings.js';
 import { serveInventory } from './api/inventory.grpc.js';
 import { ProductAdminController } from './api/product-admin.controller.js';
 import { inventoryPaths } from '#contract/inventory/openapi.js';
-import { LocalHits } from './api/local-hits.js';
 import { PricesController } from './api/prices.controller.js';
 import { ProductsController } from './api/products.controller.js';
 import { fillCatalogue } from './domain/fill-catalogue.js';
@@ -106,7 +105,6 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
 
 function cacheProviders(redis: RedisConfig, maxReplicaLagMs: number): Provider[] {
   return [
-    LocalHits,
     typedFactory({
       provide: CacheStore,
       inject: [Metrics, Logger],

@@ -171,7 +171,7 @@ export class NumberService {
 
 export const newAccountId = (): string => randomUUID();
 
-function configOf(database: DatabaseConfig, grpcPort: number): ProcessConfig {
+export function configOf(database: DatabaseConfig, grpcPort: number): ProcessConfig {
   return {
     service: 'inventory',
     name: 'inventory-1',

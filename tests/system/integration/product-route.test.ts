@@ -16,12 +16,8 @@ beforeAll(async () => {
   redis = await newRedisForTest();
   const database = await newPostgresForTest().create('product_route');
   await migrateParticipant(database, 'inventory', 'services/inventory/adapters/migrations');
-  const config = {
-    ...configOf(database, 0),
-    transport: 'in-process',
-    redis: { url: redis.url },
-    catalogueProducts: 0,
-  };
+  const own = { transport: 'in-process', redis: { url: redis.url }, catalogueProducts: 0 };
+  const config = Object.assign(configOf(database, 0), own);
   parts = createProcessParts(config);
   await parts.database.start();
   const { providers } = await participation(parts);

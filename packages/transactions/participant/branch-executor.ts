@@ -224,14 +224,19 @@ export class BranchExecutor {
     const known = this.queues.get(handler);
     if (known !== undefined) return known;
     const { database, work, votes, prepared, threePhase } = this;
+    // Only a handler with a sibling can wait for a transaction that needs a further connection here.
+    const use = <Result>(how: 'use' | 'useUrgently', statement: () => Promise<Result>): Promise<Result> =>
+      this.handlers.hasSibling(handler)
+        ? votes.longWaits[how](() => work[how](statement))
+        : work[how](statement);
     const queues: HandlerQueues = {
-      apply: this.newQueue(handler, (branches) => work.use(() => handler.apply(database, branches))),
-      try: this.newQueue(handler, (branches) => work.use(() => handler.try(database, branches))),
+      apply: this.newQueue(handler, (branches) => use('use', () => handler.apply(database, branches))),
+      try: this.newQueue(handler, (branches) => use('use', () => handler.try(database, branches))),
       // It may wait for a row of a prepared transaction, so it must leave the reserved connections to its decision.
       confirm: this.newQueue(handler, (branches) =>
-        work.useUrgently(() => handler.confirm(database, branches)),
+        use('useUrgently', () => handler.confirm(database, branches)),
       ),
-      cancel: this.newQueue(handler, (branches) => work.use(() => handler.cancel(database, branches))),
+      cancel: this.newQueue(handler, (branches) => use('use', () => handler.cancel(database, branches))),
       twoPhase: new TwoPhaseBranches({ database, handler, prepared, threePhase, work, votes }),
     };
     this.queues.set(handler, queues);

@@ -15,19 +15,23 @@ export class TurnOver extends Error {
 }
 
 /**
- * Shares the connections among votes that prepare a transaction. A transaction with two branches at one participant holds
- * the locks of the first while the second needs a connection. If votes that wait for these locks kept all connections, none
- * could continue. So they wait in turns, and on at most half of the connections.
+ * Shares the connections among branches that may wait for a lock. A transaction with two branches at one participant holds
+ * the locks of its first vote while the second needs a connection. If the branches that wait for these locks kept all
+ * connections, none could continue. So votes wait in turns, on at most a third of the connections, and the statements of
+ * sagas and TCC use at most half. The rest is left for first turns.
  */
 export class VoteTurns {
   private readonly laterTurns: Semaphore;
+  /** For statements that keep their connection during the whole wait. */
+  readonly longWaits: Semaphore;
 
   constructor(
     private readonly work: Semaphore,
     connections: number,
     private readonly clock: Clock,
   ) {
-    this.laterTurns = new Semaphore(Math.ceil(connections / 2));
+    this.laterTurns = new Semaphore(Math.max(1, Math.floor(connections / 3)));
+    this.longWaits = new Semaphore(Math.max(1, Math.floor(connections / 2)));
   }
 
   async use<Result>(vote: () => Promise<Result>): Promise<Result> {

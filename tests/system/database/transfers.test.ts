@@ -136,6 +136,26 @@ describe('a transfer', () => {
     },
   );
 
+  it('of 2PC gets a connection for its second vote while sagas wait for the lock of its first', async () => {
+    await query('UPDATE account.accounts SET balance_minor = 100');
+    const participant = newBareParticipantForTest(postgres.connectAgain(shop.account));
+    for (const handler of [withdraw, deposit]) participant.register(handler);
+    const [fromAccountId, toAccountId] = [ann, ben].toSorted();
+    const send = (transfer: NewTransfer, branch: number, phase: ParticipantPhase) =>
+      ask(participant, { gid: transfer.id, branch, action: branchesOf(transfer, false)[branch]!, phase });
+    const parties = { fromAccountId, toAccountId, amountMinor: 1 };
+    const owner = newTransfer('2pc', parties);
+    expect(await send(owner, 0, 'prepare')).toBe('done');
+    const sagas = Array.from({ length: 8 }, () => send(newTransfer('saga', parties), 0, 'apply'));
+    const waiting =
+      "SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
+    await waitUntil('waiting sagas', 30_000, async () => (await query(waiting)).length > 0 || undefined);
+    expect(await send(owner, 1, 'prepare')).toBe('done');
+    await Promise.all([send(owner, 0, 'commit'), send(owner, 1, 'commit')]);
+    // A saga that had to give up its connection first would have failed.
+    expect(await Promise.all(sagas)).toEqual(sagas.map(() => 'done'));
+  });
+
   it('is resumed from the middle, and moves its amount once', async () => {
     const stored = await store(newTransfer('saga'));
     await tell(stored, 'withdraw', 'apply');

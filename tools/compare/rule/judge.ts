@@ -48,7 +48,7 @@ export const margins: Readonly<Record<FigureName, { readonly share: number; read
  * because they differ most from each other. race.test.ts checks the sum.
  */
 function riskOfLook(rounds: number): number {
-  return 0.001 * Math.min((rounds / 16) ** 2, 1);
+  return 0.0005 * Math.min((rounds / 16) ** 2, 1);
 }
 
 export function marginOf(name: FigureName, baseline: number): number {

@@ -201,7 +201,9 @@ export async function readBaseBackup(path: string, bytes: number, report: Report
   const archive = archiveAt(path, 0, bytes);
   const checkStart = (start: Buffer): void => {
     if (!start.toString('latin1', 0, 13).startsWith('backup_label\0'))
-      throw new Failure(`${path} is a compressed file, but no backup of a shop. If you have compressed a backup, unpack it first.`);
+      throw new Failure(
+        `${path} is a compressed file, but no backup of a shop. If you have compressed a backup, unpack it first.`,
+      );
   };
   const { unpackedBytes } = await measure(archive, percentOf(bytes, report), checkStart).catch(
     explainGzipError(path),

@@ -66,7 +66,7 @@ test('every option for a time accepts a unit, and a bare number keeps its meanin
   expect(times.length).toBeGreaterThan(20);
   for (const { flags, parseArg, defaultValue } of times) {
     const unit = flags.includes('seconds') ? 's' : 'ms';
-    const value = Number(defaultValue ?? 100);
+    const value = Number(defaultValue ?? (unit === 's' ? 10 : 100));
     const read = [`${value}`, `${value}${unit}`].map((text) => parseArg?.(text, undefined));
     expect({ flags, read }).toEqual({ flags, read: [value, value] });
   }

@@ -167,8 +167,9 @@ describe('a participant in doubt', () => {
         decideAlone(),
       ]);
       // The checking instance may find the pre-commit of the other one, and then commits.
+      // The other instance may find the marker of the abort, and then completes the abort itself.
       const outcome = `${answer} ${decision ?? 'undecided'}`;
-      expect(['done undecided', 'done committed', 'aborted-alone aborted']).toContain(outcome);
+      expect(outcome).toMatch(/^(done (committed|undecided)|aborted-alone (aborted|undecided))$/);
       expect(await tell('do-commit')).toBe(answer);
       expect(await balanceOf(database, account)).toBe(answer === 'done' ? 700 : 1_000);
     }

@@ -19,6 +19,8 @@ const knownMethod = new RegExp(`^(?:${methods})$`);
 const logged =
   /(?:^|[\s"|=:])([A-Z]+) (\S[^"]*?) HTTP\/\d(?:\.\d)?(?:"?[\s|,]+(?:status[=:])?"?([1-5]\d\d)\b)?/;
 const listed = new RegExp(`^(?:(${methods})\\s+)?((?:/|https?://).*)$`, 'i');
+/** Such a line names its request too, but the error log has only the requests that went wrong. */
+const errorLogged = /^[\d/]{10} [\d:]{8} \[[a-z]+\] \d+#/;
 /** nginx accepts a request line and each header of up to 8 KiB. */
 const maxLineLength = 24_000;
 const noRequest = {
@@ -33,7 +35,9 @@ export function parseRequest(typed: string): ParsedRequest | Problem | undefined
   if (/^\[\s*(?:\{|$)/.test(line))
     return { problem: 'it begins a JSON array. Write one object on each line, as `jq -c ".[]"` does' };
   if (line.length > maxLineLength) return { problem: `it has more than ${maxLineLength} characters` };
-  const [, method, target, status] = logged.exec(line) ?? listed.exec(line.replace(/^"(.*)"$/, '$1')) ?? [];
+  if (errorLogged.test(line)) return { problem: "it is a line of nginx's error log. Use the access log" };
+  const [, method, target, status] =
+    logged.exec(line) ?? listed.exec(line.replace(/\s#.*/, '').trim().replace(/^"(.*)"$/, '$1')) ?? [];
   return target === undefined ? noRequest : toRequest(method ?? 'GET', target, status);
 }
 

@@ -44,7 +44,7 @@ test.each([
 });
 
 test('reads a list of paths', async () => {
-  const { requests } = await read('# mugs\n/a\n\n  /b c \nHEAD /d\n"/e?f=1,2"\nhttps://shop.test/g#top');
+  const { requests } = await read('# mugs\n/a  # blue\n\n  /b c \nHEAD /d\n"/e?f=1,2"\nhttps://shop.test/g#top');
   expect(requests.map(({ method, path }) => `${method} ${path}`)).toEqual([
     'GET /a',
     'GET /b%20c',
@@ -99,6 +99,7 @@ test.each([
   [logLine('POST /a HTTP/1.1'), '--allow-writes'],
   ['token s3cret\nmore prose\n/a', 'The first is line 1: it is not a line of an access log'],
   ['[\n  {\n    "path": "/a"\n  }\n]', 'Most lines'],
+  ['2027/01/05 10:00:00 [error] 7#7: *1 open() failed, request: "GET /s3cret HTTP/1.1"', 'error log'],
   [gzipSync(log).subarray(0, 60), 'cut off'],
   ['x'.repeat(2 ** 21), 'more than 1 MiB'],
 ])('names the cause of a file without requests: %#', async (content, cause) => {

@@ -123,13 +123,20 @@ describe('the console', () => {
     ['invalid JSON', { headers: json, body: '{' }],
     ['another type', { headers: { 'content-type': 'text/csv' }, body: 'a,b' }],
     ['a text', { headers: { 'content-type': 'text/plain' }, body: '{}' }],
-    ['a long body', { headers: json, body: JSON.stringify({ code: 'x'.repeat(70_000) }) }],
   ])('returns 400 for %s', async (_, options) =>
     expect(await send({ method: 'POST', path: '/api/session' }, options)).toMatchObject({
       status: 400,
       code: 'validation-failed',
     }),
   );
+
+  it('returns 413 for a long body', async () => {
+    const body = JSON.stringify({ code: 'x'.repeat(70_000) });
+    expect(await send({ method: 'POST', path: '/api/session' }, { headers: json, body })).toMatchObject({
+      status: 413,
+      code: 'too-large',
+    });
+  });
 
   it('names each invalid field', async () => {
     const order = { key: '1', items: [{ sku: 'MUG-BLU-1', quantity: '5; id' }], colour: 'red' };

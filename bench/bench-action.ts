@@ -8,16 +8,16 @@ import type { Report, Table } from './report/section.js';
 /**
  * Returns the handler of a benchmark's CLI command. The handler runs `measure`, saves the result, and prints it as text
  * or as JSON.
- * @param name the name of the result file in bench/results/new. If it is undefined, the result is not saved.
+ * @param name the name of the result file in bench/results/new
  */
 export function benchAction<Options, Result>(
-  name: string | undefined,
+  name: string,
   measure: (options: Options, progress: Progress) => Promise<Result>,
   report: (result: Result) => Table | Report,
 ): (options: Options & { readonly json?: true }) => Promise<void> {
   return async (options) => {
     const result = await measure(options, newProgress({ stream: process.stderr }));
-    const saved = name && `Written to ${relative(process.cwd(), saveResult(name, result))}`;
+    const saved = `Written to ${relative(process.cwd(), saveResult(name, result))}`;
     if (options.json) printJson(result);
     else process.stdout.write(`\n${renderReport([report(result), saved].flat())}\n`);
   };

@@ -5,8 +5,6 @@ import { comparisonNames, type ComparisonName } from '#contract/console/comparis
 import { benchAction } from './bench-action.js';
 import { benchCommits } from './commit/commit-bench.js';
 import { commitCases } from './commit/commit-result.js';
-import { benchConsole, type ConsoleBenchOptions } from './console/console-bench.js';
-import { benchData, dataParts } from './data/data-bench.js';
 import { benchDbos } from './dbos/dbos-bench.js';
 import { benchEvolve } from './evolve/evolve-bench.js';
 import { benchFailover } from './failover/failover-bench.js';
@@ -14,19 +12,14 @@ import { benchIdle } from './idle/idle-bench.js';
 import { listOf } from './list-of.js';
 import { benchLoadTester } from './load-tester/load-tester-bench.js';
 import { benchOrders } from './order/order-bench.js';
-import { addRoundOptions, addTimeOptions, caseNames, type OrderBenchOptions } from './order/order-options.js';
-import { profileOrders } from './profile/profile-bench.js';
+import { addRoundOptions, addTimeOptions, caseNames } from './order/order-options.js';
 import { benchFirstStart } from './release/first-start-bench.js';
-import { benchOrderRate, orderRateTable } from './release/order-rate-bench.js';
 import { benchQuiet, quietTable } from './release/quiet-bench.js';
 import { benchReload } from './release/reload-bench.js';
 import { benchStall } from './release/stall-bench.js';
 import { stallTable } from './release/stall-result.js';
-import { benchStart } from './release/start-bench.js';
 import { commitReport } from './report/commit-report.js';
 import {
-  consoleTable,
-  dataReport,
   failoverTable,
   loadTesterTable,
   scheduleTable,
@@ -34,7 +27,6 @@ import {
 } from './report/component-reports.js';
 import { dbosTable } from './report/dbos-report.js';
 import {
-  comparisonTable,
   evolveTable,
   firstStartTable,
   reloadTable,
@@ -44,15 +36,10 @@ import {
 import { benchReads, readCaseNames } from './reads/reads-bench.js';
 import { readTable } from './report/reads-report.js';
 import { orderReport } from './report/order-report.js';
-import { profileReport } from './report/profile-report.js';
-import { layoutTable, scalingTable, splitTable } from './report/scaling-report.js';
 import { stepReport } from './report/step-report.js';
 import { transportReport } from './report/transport-report.js';
-import { benchLayout } from './scaling/layout-bench.js';
 import { benchScaleOut, scaleOutTable } from './scaling/scale-out-bench.js';
-import { benchScaling } from './scaling/scaling-bench.js';
 import type { ScalingPlan } from './scaling/scaling-result.js';
-import { benchSplit } from './scaling/split-bench.js';
 import { benchSoak, type SoakOptions } from './soak/soak-bench.js';
 import { benchStep, type StepPlan } from './step/step-bench.js';
 import { benchStore } from './store/store-bench.js';
@@ -74,12 +61,7 @@ function addThroughputBenches(program: Command): void {
   addRoundOptions(program.command('order'))
     .description('orders per second, beside pgbench')
     .addOption(onlyOption(caseNames))
-    .option('--profile', 'profile the services under the saga with 64 clients instead')
-    .action((options: OrderBenchOptions) =>
-      options.profile
-        ? benchAction('order-profile', profileOrders, profileReport)(options)
-        : benchAction('order', benchOrders, orderReport)(options),
-    );
+    .action(benchAction('order', benchOrders, orderReport));
   addTimeOptions(program.command('reads'))
     .description('cached reads of products with catalogues of several sizes, beside plain Nest')
     .addOption(onlyOption(readCaseNames))
@@ -101,10 +83,6 @@ function addThroughputBenches(program: Command): void {
     .addOption(onlyOption(commitCases))
     .option('--skew <list>', 'products at random (spread), or all the same (hot)', listOf(skews), [...skews])
     .action(benchAction('commit', benchCommits, commitReport));
-  addTimeOptions(program.command('data'))
-    .description('reads from replicas, hits of the cache, and the cost of synchronous replication, as ratios')
-    .addOption(onlyOption(dataParts))
-    .action(benchAction('data', benchData, dataReport));
 }
 
 function onlyOption(names: readonly string[]): Option {
@@ -116,41 +94,19 @@ interface ScalingOptions extends Omit<ScalingPlan, 'cores'> {
 }
 
 function addScalingBenches(program: Command): void {
-  const addBench = (name: string, millicores: number, seconds: number, runs = 3): Command =>
-    program
-      .command(name)
-      .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), runs)
-      .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), seconds)
-      .option(
-        '--warm-up-seconds <number>',
-        'warm-up of a service, without the quotas',
-        wholeNumber(1, 40),
-        10,
-      )
-      .option('--millicores <number>', 'CPU of each machine', wholeNumber(50, 8_000), millicores);
-  const scaling = (options: ScalingOptions, progress: Progress) => benchScaling(planOf(options), progress);
-  const scaleOut = (options: ScalingOptions, progress: Progress) => benchScaleOut(planOf(options), progress);
-  const split = (options: ScalingOptions, progress: Progress) => benchSplit(planOf(options), progress);
-  const layout = (options: ScalingOptions & { readonly replicas: number }, progress: Progress) =>
-    benchLayout({ ...planOf(options), replicas: options.replicas }, progress);
-  addBench('scaling', 150, 10)
-    .description('reads and orders with 1 to 4 instances, on machines with a CPU quota')
-    .action(benchAction('scaling', scaling, scalingTable));
-  // A full instance confirms up to 128 orders at once, so a shorter measurement would count only two or three batches.
-  addBench('scale-out', 150, 10, 5)
+  const scaleOut = ({ runs, seconds, warmUpSeconds, millicores }: ScalingOptions, progress: Progress) =>
+    benchScaleOut({ runs, seconds, warmUpSeconds, cores: millicores / 1_000 }, progress);
+  program
+    .command('scale-out')
     .description(
       'orders with four instances of each service beside one, limited by PostgreSQL or the services',
     )
+    .option('--runs <number>', 'repetitions of each measurement', wholeNumber(1, 10), 5)
+    // A full instance confirms up to 128 orders at once, so a shorter measurement would count only two or three batches.
+    .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 60), 10)
+    .option('--warm-up-seconds <number>', 'warm-up of a service, without the quotas', wholeNumber(1, 40), 10)
+    .option('--millicores <number>', 'CPU of each machine', wholeNumber(50, 8_000), 150)
     .action(benchAction('scale-out', scaleOut, scaleOutTable));
-  addBench('split', 200, 3)
-    .description('stage 5 beside stage 4, on machines with a CPU quota: the cost and the gain of replicas')
-    .action(benchAction('split', split, splitTable));
-  addBench('layout', 200, 10)
-    .description(
-      'orders with one PostgreSQL cluster and with one for each database, on small database machines',
-    )
-    .option('--replicas <number>', 'replicas of each cluster', wholeNumber(0, 2), 1)
-    .action(benchAction('layout', layout, layoutTable));
   program
     .command('step')
     .description('the shop before and after one step of its growth, beside the recorded ratio')
@@ -160,10 +116,6 @@ function addScalingBenches(program: Command): void {
     .action((name: ComparisonName, options: Omit<StepPlan, 'name'>) =>
       benchAction(`step-${name}`, benchStep, stepReport)({ ...options, name }),
     );
-}
-
-function planOf({ runs, seconds, warmUpSeconds, millicores }: ScalingOptions): ScalingPlan {
-  return { runs, seconds, warmUpSeconds, cores: millicores / 1_000 };
 }
 
 function addComponentBenches(program: Command): void {
@@ -179,27 +131,6 @@ function addComponentBenches(program: Command): void {
     )
     .action(
       benchAction('load', benchLoadTester, (result) => [loadTesterTable(result), scheduleTable(result)]),
-    );
-  program
-    .command('console')
-    .description('the web console in Chromium: times, frames, CPU and memory, beside their bounds')
-    .option('--rounds <number>', 'how often each time is measured', wholeNumber(1, 100), 10)
-    .option('--seconds <number>', 'how long CPU time and frames are counted', wholeDuration(2, 120), 10)
-    .option(
-      '--heap-minutes <number>',
-      'how long a page stays open for its memory',
-      wholeDuration(1, 60, 'm'),
-      30,
-    )
-    .option('--rate <number>', 'requests per second that the topology shows', wholeNumber(1, 2_000), 120)
-    .addOption(
-      new Option(
-        '--quick',
-        'about a minute: 3 rounds of 2 s, without latency and memory; saves nothing',
-      ).implies({ rounds: 3, seconds: 2 }),
-    )
-    .action((options: ConsoleBenchOptions) =>
-      benchAction(options.quick ? undefined : 'console', benchConsole, consoleTable)(options),
     );
   addTimeOptions(program.command('transport'))
     .description('the same orders, and single calls, over REST, gRPC and the RPC')
@@ -269,10 +200,6 @@ function addReleaseBenches(program: Command): void {
     program
       .command(name)
       .option('--rounds <number>', 'measurements of each version', wholeNumber(1, 20), rounds);
-  const startTable = comparisonTable<number>({ 'npm start with existing data, s': (seconds) => seconds });
-  addBench('start', 5)
-    .description('time of `npm start` with existing data, beside the last release')
-    .action(benchAction('start', benchStart, startTable));
   addBench('first-start', 3)
     .description(
       'the first `npm start` of the last commit, beside the last release; needs root on Debian or Ubuntu',
@@ -282,10 +209,6 @@ function addReleaseBenches(program: Command): void {
     .description('a saved line in account under `npm run dev`, beside the last release')
     .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
     .action(benchAction('reload', benchReload, reloadTable));
-  addBench('order-rate', 3)
-    .description('orders a second, a lone order and idle memory of the default shop, beside the last release')
-    .option('--customers <number>', 'customers in the closed loop', wholeNumber(1, 1_000), 32)
-    .action(benchAction('order-rate', benchOrderRate, orderRateTable));
   addBench('quiet', 3)
     .description('statements and CPU time of an idle shop, beside the last release')
     .action(benchAction('quiet', benchQuiet, quietTable));

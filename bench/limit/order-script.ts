@@ -25,9 +25,6 @@ const gid = ':n-0000-7000-8000-000000000:c';
 /** Id of the account whose number is in the variable c of pgbench. */
 export const accountPattern = '00000000-0000-7000-8000-000000000:c';
 
-/** Sets that variable to any of the accounts. */
-export const randomAccount = `c random(${firstNumber}, ${firstNumber + customerCount - 1})`;
-
 export const accountIds = Array.from({ length: customerCount }, (_, index) =>
   accountPattern.replace(':c', String(firstNumber + index)),
 );

@@ -19,7 +19,6 @@ export interface RoundOptions extends TimeOptions {
 
 export interface OrderBenchOptions extends RoundOptions {
   readonly only: readonly CaseName[];
-  readonly profile?: true;
 }
 
 const maxRoundSeconds = 60;

@@ -1,74 +1,15 @@
 import { whole } from '#rendering/figures.js';
 import { median } from '#load/median.js';
-import { isWithinBound, type ConsoleFigure, type ConsoleResult } from '../console/console-result.js';
-import type { DataBenchResult, SynchronousFigures } from '../data/data-result.js';
 import type { FailoverResult } from '../failover/failover-bench.js';
 import type { LoadTesterResult } from '../load-tester/load-tester-result.js';
 import type { StoreBenchResult } from '../store/store-bench.js';
 import {
-  describeRounds,
   spread,
   sumOf,
   tableOf,
   valuesOf,
-  warnOfAnswers,
-  type Report,
   type Table,
 } from './section.js';
-
-export function dataReport({ reads, cache, synchronous, ...times }: DataBenchResult): Report {
-  const readMethod =
-    'Customers read their accounts under `eventual`, and pgbench runs the same statement. All servers share the cores, ' +
-    `so replicas add no capacity here. ${describeRounds(reads?.[0]?.rounds.length ?? 0, times)}`;
-  return [
-    reads &&
-      tableOf(readMethod, reads, {
-        'servers that are read': ({ replicas }) =>
-          replicas === 0 ? 'the primary' : `${replicas} ${replicas === 1 ? 'replica' : 'replicas'}`,
-        'reads/s': (one) => one.readsPerSecond.toFixed(0),
-        'p50 ms': (one) => one.p50Ms.toFixed(1),
-        'p99 ms': (one) => one.p99Ms.toFixed(1),
-        'pgbench/s': (one) => one.selectsPerSecond.toFixed(0),
-        'of pgbench': (one) => one.ratio.toFixed(2),
-      }),
-    ...(reads ?? []).map((one) => warnOfAnswers(`${one.replicas} replicas`, 200, one.otherAnswers)),
-    cache &&
-      tableOf(
-        'One product from the protected cache, beside a value of the same length from a bare Redis client.',
-        [cache],
-        {
-          'from the cache, p50 µs': (one) => one.hitP50Us.toFixed(0),
-          'bare ioredis GET': (one) => one.getP50Us.toFixed(0),
-          ratio: (one) => one.ratio.toFixed(2),
-        },
-      ),
-    synchronous && synchronousTable(synchronous, times),
-    ...(synchronous ?? []).map(({ otherAnswers }) => warnOfAnswers('orders', 201, otherAnswers)),
-  ];
-}
-
-function synchronousTable(
-  figures: readonly SynchronousFigures[],
-  times: Pick<DataBenchResult, 'seconds' | 'warmUpSeconds'>,
-): Table {
-  const rows = figures.flatMap((one) =>
-    (['flush', 'remote_apply'] as const).map((mode) => ({ ...one, mode })),
-  );
-  const kept = ({ rounds, mode }: (typeof rows)[number], who: 'shop' | 'pgbench'): string => {
-    const ratios = rounds.map((round) => round[mode][who] / round.none[who]);
-    return spread(ratios, { digits: 2 });
-  };
-  const method =
-    'Orders of one shop with two replicas, in alternating modes. pgbench runs only the SQL of an order. ' +
-    describeRounds(figures[0]?.rounds.length ?? 0, times);
-  return tableOf(method, rows, {
-    mode: ({ mode }) => mode,
-    clients: ({ clients }) => String(clients),
-    'orders/s': ({ rounds, mode }) => whole(median(rounds.map((round) => round[mode].shop))),
-    '÷ none': (row) => kept(row, 'shop'),
-    'pgbench ÷ none': (row) => kept(row, 'pgbench'),
-  });
-}
 
 export function storeTable({ rows, writeGapMs }: StoreBenchResult): Table {
   const method =
@@ -122,20 +63,5 @@ export function scheduleTable({ rates, seconds }: LoadTesterResult): Table {
     'p99 ms': ({ rounds }) => median(valuesOf(rounds, 'p99Ms')).toFixed(2),
     'p99 ms from the log': ({ rounds }) => median(valuesOf(rounds, 'reckonedP99Ms')).toFixed(2),
     errors: ({ rounds }) => sumOf(valuesOf(rounds, 'errors')),
-  });
-}
-
-export function consoleTable({ rounds, seconds, figures }: ConsoleResult): Table {
-  const withUnit = ({ unit }: ConsoleFigure, value: number): string =>
-    `${Number(value.toPrecision(3))} ${unit}`.trim();
-  const method = `Stage 10 in Chromium at 1280 × 720. Times are medians of ${rounds} rounds. Frames and CPU time are those of ${seconds} s.`;
-  return tableOf(method, figures, {
-    'web console': ({ name }) => name,
-    measured: (figure) => withUnit(figure, figure.value),
-    bound: (figure) =>
-      'min' in figure.bound
-        ? `at least ${withUnit(figure, figure.bound.min)}`
-        : `at most ${withUnit(figure, figure.bound.max)}`,
-    '': (figure) => (isWithinBound(figure) ? '' : 'missed'),
   });
 }

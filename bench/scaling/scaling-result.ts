@@ -1,5 +1,4 @@
 import type { MachineLoad, QuotaMethod } from '#contract/machines.js';
-import type { Machine } from '../report/machine.js';
 
 export interface ScalingPlan {
   readonly runs: number;
@@ -30,37 +29,4 @@ export interface Throughput {
    * throughput too, and not only the machines' CPU quotas.
    */
   readonly idleCores: number;
-}
-
-export interface ScalingResult {
-  readonly machine: Machine;
-  readonly plan: ScalingPlan;
-  readonly cases: readonly (Throughput & { readonly load: 'reads' | 'orders'; readonly instances: number })[];
-}
-
-export interface LayoutPlan extends ScalingPlan {
-  /** Of each cluster. */
-  readonly replicas: number;
-}
-
-export interface LayoutShop {
-  readonly stage: number;
-  readonly layout: 'shared' | 'separate';
-}
-
-export interface LayoutResult {
-  readonly machine: Machine;
-  readonly plan: LayoutPlan;
-  /** One for each run of each shop. */
-  readonly cases: readonly (LayoutShop & Throughput & { readonly memoryBytes: number })[];
-}
-
-export interface SplitResult {
-  readonly machine: Machine;
-  readonly plan: ScalingPlan;
-  readonly cases: readonly {
-    readonly load: string;
-    readonly stage4: Throughput;
-    readonly stage5: Throughput;
-  }[];
 }

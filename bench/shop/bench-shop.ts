@@ -35,8 +35,6 @@ export interface BenchShopOptions {
   readonly values?: Mapping;
   /** Keeps the overload protection and the deadline of orders, which most benchmarks turn off. */
   readonly sheds?: boolean;
-  /** NODE_OPTIONS of the services. */
-  readonly nodeOptions?: string;
   /** Further environment variables of the services. */
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -61,7 +59,6 @@ export class BenchShop {
       retention,
       values,
       sheds,
-      nodeOptions,
       environment,
     }: BenchShopOptions,
   ) {
@@ -85,7 +82,6 @@ export class BenchShop {
         sources: ['the options of the benchmark'],
         notices: [],
       },
-      ...(nodeOptions !== undefined && { nodeOptions }),
       ...(environment !== undefined && { environment }),
     });
   }

@@ -74,7 +74,6 @@ function plansOf(values: Values): string {
     values,
     url: '',
     storeUrls: storeUrls(values, plan.store),
-    nodeOptions: undefined,
     consoleUrl: undefined,
   };
   return JSON.stringify([

@@ -163,7 +163,6 @@ function localProcesses({ values, plan }: Stage): Process[] {
     clusters: plan.clusters,
     redisPort: plan.redisPort,
     storeUrls: storeUrls(values, plan.store),
-    nodeOptions: undefined,
     consoleUrl: undefined,
   };
   return plan.services.map((service) =>

@@ -31,7 +31,6 @@ export interface ServicesContext {
   readonly storeUrls: string;
   /** Prefix, login and certificates for an external etcd. */
   readonly storeEnvironment?: Readonly<Record<string, string>>;
-  readonly nodeOptions: string | undefined;
   /** Undefined without a console. */
   readonly consoleUrl: string | undefined;
 }
@@ -104,7 +103,6 @@ function serviceEnvironment(service: PlannedService, context: ServicesContext): 
     ...nodeEnvironment,
     ...otel,
     ...debuggerEnvironment(),
-    ...(context.nodeOptions !== undefined && { NODE_OPTIONS: context.nodeOptions }),
     ...ownSettings(values.services[service.service]),
     [stateMarker]: state.id,
     TRISTATE_SERVICE: service.service,

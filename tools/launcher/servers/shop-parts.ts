@@ -28,8 +28,6 @@ export interface ShopSite {
   readonly consoleUrl: string | undefined;
   /** The options of `up` that are not values, for commands in messages, for example ` --port 9000 --detach`. */
   readonly runOptions: string;
-  /** NODE_OPTIONS of the services. */
-  readonly nodeOptions: string | undefined;
   /** Only with network faults. */
   readonly network: ProxiedNetwork | undefined;
   /** Whether a cut or a partition lies between two processes. */

@@ -46,8 +46,6 @@ export interface LocalShopOptions extends ShopValuesOptions {
   readonly port: number;
   readonly stateFolder: string;
   readonly progress: Progress;
-  /** NODE_OPTIONS of the services, for a profiler. */
-  readonly nodeOptions?: string;
   /** Record of a launcher whose run lasts longer than this shop. Absent: the shop has its own. */
   readonly run?: OwnRun;
   /** Lets `evolve` use the method that loses orders. Only for the own shop of an experiment. */
@@ -218,7 +216,7 @@ export class LocalShop {
   }
 
   private async startParts(): Promise<StartedShop> {
-    const { progress, port, nodeOptions, runOptions = '' } = this.options;
+    const { progress, port, runOptions = '' } = this.options;
     const folders = prepareDataFolders(this.state, findSystemUser());
     this.notify(await this.checkServers());
     const plan = await this.plan();
@@ -234,7 +232,6 @@ export class LocalShop {
       url,
       consoleUrl,
       runOptions,
-      nodeOptions,
       network,
       external,
       areSeparated: (one: string, other: string) => this.serverActions?.areSeparated(one, other) === true,

@@ -8,7 +8,7 @@ import { readServiceMemory } from '../shop/service-memory.js';
 import { withDatabases, type DatabasesOf } from '../shop/shop-databases.js';
 import { withShop } from '../shop/with-shop.js';
 import type { SoakResult, SoakSample, TableSize } from './soak-result.js';
-import { SteadyOrders } from './steady-orders.js';
+import { SteadyOrders } from '../../tests/system/stage-10/steady-orders.js';
 
 export interface SoakOptions {
   readonly stage: number;

@@ -1,6 +1,6 @@
 import { Argument, Option, type Command } from 'commander';
 import type { Progress } from '#bootstrap/shared/progress.mjs';
-import { duration, wholeNumber } from '#cli/options.js';
+import { wholeNumber } from '#cli/options.js';
 import { comparisonNames, type ComparisonName } from '#contract/console/comparison.js';
 import { benchAction } from './bench-action.js';
 import { benchCommits } from './commit/commit-bench.js';
@@ -19,20 +19,9 @@ import { benchReload } from './release/reload-bench.js';
 import { benchStall } from './release/stall-bench.js';
 import { stallTable } from './release/stall-result.js';
 import { commitReport } from './report/commit-report.js';
-import {
-  failoverTable,
-  loadTesterTable,
-  scheduleTable,
-  storeTable,
-} from './report/component-reports.js';
+import { failoverTable, loadTesterTable, scheduleTable, storeTable } from './report/component-reports.js';
 import { dbosTable } from './report/dbos-report.js';
-import {
-  evolveTable,
-  firstStartTable,
-  reloadTable,
-  soakTable,
-  verifyTable,
-} from './report/operation-reports.js';
+import { evolveTable, firstStartTable, reloadTable, verifyTable } from './report/operation-reports.js';
 import { benchReads, readCaseNames } from './reads/reads-bench.js';
 import { readTable } from './report/reads-report.js';
 import { orderReport } from './report/order-report.js';
@@ -40,7 +29,6 @@ import { stepReport } from './report/step-report.js';
 import { transportReport } from './report/transport-report.js';
 import { benchScaleOut, scaleOutTable } from './scaling/scale-out-bench.js';
 import type { ScalingPlan } from './scaling/scaling-result.js';
-import { benchSoak, type SoakOptions } from './soak/soak-bench.js';
 import { benchStep, type StepPlan } from './step/step-bench.js';
 import { benchStore } from './store/store-bench.js';
 import { benchTransports } from './transport/transport-bench.js';
@@ -149,12 +137,6 @@ function addComponentBenches(program: Command): void {
 }
 
 function addOperationBenches(program: Command): void {
-  const time = duration(10, 86_400, 's');
-  const soak = async (options: SoakOptions, progress: Progress) => {
-    const result = await benchSoak(options, progress);
-    if (result.violated.length > 0 || result.restarted.length > 0) process.exitCode = 1;
-    return result;
-  };
   program
     .command('verify')
     .description('the check of the invariants on a month of orders, of which none, some and all are damaged')
@@ -175,16 +157,6 @@ function addOperationBenches(program: Command): void {
       [100_000, 1_000_000],
     )
     .action(benchAction('evolve', benchEvolve, evolveTable));
-  program
-    .command('soak')
-    .description('memory and working tables under steady orders of all protocols')
-    .addOption(new Option('--duration <time>', 'length of the run').argParser(time).default(1_200, '20m'))
-    .addOption(
-      new Option('--retention <time>', 'orders.retention of the shop').argParser(time).default(30, '30s'),
-    )
-    .option('--rate <number>', 'orders per second, at most', wholeNumber(1, 10_000), 50)
-    .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
-    .action(benchAction('soak', soak, soakTable));
   program
     .command('idle')
     .description('CPU time of a shop without requests, and its memory before and after heavy load')

@@ -3,13 +3,7 @@ import { median } from '#load/median.js';
 import type { FailoverResult } from '../failover/failover-bench.js';
 import type { LoadTesterResult } from '../load-tester/load-tester-result.js';
 import type { StoreBenchResult } from '../store/store-bench.js';
-import {
-  spread,
-  sumOf,
-  tableOf,
-  valuesOf,
-  type Table,
-} from './section.js';
+import { spread, sumOf, tableOf, valuesOf, type Table } from './section.js';
 
 export function storeTable({ rows, writeGapMs }: StoreBenchResult): Table {
   const method =

@@ -1,10 +1,8 @@
 import { whole } from '#rendering/figures.js';
-import { formatDuration } from '#input/duration.js';
 import { median } from '#load/median.js';
 import type { EvolveBenchResult, EvolveCase } from '../evolve/evolve-result.js';
 import type { ReloadResult } from '../release/reload-bench.js';
 import type { Comparison } from '../release/versions.js';
-import type { SoakResult, SoakSample } from '../soak/soak-result.js';
 import type { VerifyBenchResult } from '../verify/verify-result.js';
 import { spread, sumOf, tableOf, valuesOf, type Table } from './section.js';
 
@@ -36,39 +34,6 @@ export function verifyTable({ stage, orders, days, cases }: VerifyBenchResult): 
     'damaged orders, all found': ({ damaged }) => whole(damaged),
     seconds: ({ seconds }) => seconds.toFixed(1),
     'largest service afterwards, MB': ({ maxResidentBytes }) => (maxResidentBytes / 1e6).toFixed(0),
-  });
-}
-
-/** A row of the soak table has the median of several samples, because deletions and garbage collections make single samples jump. */
-const samplesPerRow = 8;
-
-export function soakTable({ stage, retentionMs, restarted, violated, samples }: SoakResult): Table {
-  const method = [
-    'Steady orders with all five protocols, to see whether tables or memory grow.',
-    `Stage ${stage}, with a retention of ${formatDuration(retentionMs)}.`,
-    `Sizes are sums over all services, and medians of ${samplesPerRow} samples.`,
-    restarted.length === 0 ? 'No process was restarted.' : `Restarted: ${restarted.join(', ')}.`,
-    violated.length === 0
-      ? 'All invariants held at the end.'
-      : `Violated at the end: ${violated.join('; ')}.`,
-  ].join(' ');
-  const lastOfEachRow = samples.filter((_, index) => (index + 1) % samplesPerRow === 0);
-  const medianOf =
-    (read: (sample: SoakSample) => number, digits = 0) =>
-    (last: SoakSample) => {
-      const end = samples.indexOf(last) + 1;
-      return median(samples.slice(end - samplesPerRow, end).map(read)).toFixed(digits);
-    };
-  const rowsIn = (table: string) => medianOf(({ tables }) => tables[table]?.rows ?? 0);
-  return tableOf(method, lastOfEachRow, {
-    minute: ({ atMs }) => (atMs / 60_000).toFixed(1),
-    orders: ({ orders }) => orders,
-    'log rows': rowsIn('log'),
-    fences: rowsIn('fence'),
-    '3PC rows': rowsIn('three_phase'),
-    'working tables, MB': medianOf(({ tables }) => sumOf(valuesOf(Object.values(tables), 'bytes')) / 1e6, 1),
-    'heaps, MB': medianOf(({ memory }) => sumOf(valuesOf(Object.values(memory), 'heapBytes')) / 1e6),
-    'resident, MB': medianOf(({ memory }) => sumOf(valuesOf(Object.values(memory), 'residentBytes')) / 1e6),
   });
 }
 

@@ -33,14 +33,14 @@ test('the page has the medians of a benchmark, its machine, and the command for 
   const page = renderResultsPage(
     [
       { title: 'Orders', command: 'npm run bench -- order', measured: { ...table, ...originOf(machine) } },
-      { title: 'Soak', command: 'npm run bench -- soak' },
+      { title: 'Store', command: 'npm run bench -- store' },
     ],
     [],
   );
   expect(page).toContain('| saga (stage 10) | 16 | 450 | 3.2 | 9.9 | 1000 | 0.30 (0.25 to 0.50) | 0.45 |');
   expect(page).toContain('`npm run bench -- order`; 2026-01-02; [machine A](#machines)\n');
   expect(page).toContain('- A: a CPU, 2 cores, 4 GiB; node 20.19.0\n');
-  expect(page).toContain('Not measured yet: `npm run bench -- soak`.');
+  expect(page).toContain('Not measured yet: `npm run bench -- store`.');
 });
 
 test('a headline follows its table, and a missing table stops the page', () => {

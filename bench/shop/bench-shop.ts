@@ -51,16 +51,7 @@ export class BenchShop {
 
   constructor(
     readonly port: number,
-    {
-      stage,
-      progress,
-      transport,
-      replicas,
-      retention,
-      values,
-      sheds,
-      environment,
-    }: BenchShopOptions,
+    { stage, progress, transport, replicas, retention, values, sheds, environment }: BenchShopOptions,
   ) {
     this.watcher = removeShopWhenOrphaned(this.folder);
     this.shop = new LocalShop({
@@ -124,10 +115,6 @@ export class BenchShop {
     const [primary] = this.postgresPorts;
     if (primary === undefined) throw new Error('the shop has no PostgreSQL');
     return primary;
-  }
-
-  get replicaPorts(): number[] {
-    return this.postgresPorts.slice(1);
   }
 
   get adminToken(): string {

@@ -13,7 +13,7 @@ import { runProgram } from '../run-program.js';
 import { readAttempts, readCommit, resultsFolder } from './results.js';
 import { runUnit } from './run-unit.js';
 import { judgeUnit, printSummary, type Status } from './summary.js';
-import { listUnits, type Unit } from './units.js';
+import { listUnits, type Unit } from './harnesses.js';
 
 type Shard = readonly [index: number, count: number];
 type Options = Partial<Record<'list' | 'summary' | 'resume', true> & { shard: Shard }>;

@@ -6,7 +6,7 @@ import { waitFor } from '#client/wait-for.js';
 import { stopWhenOrphaned } from '../../all/containers/engine.js';
 import { readCommit, resultsFolder, storeAttempt, type Attempt } from './results.js';
 import { describeAttempt } from './summary.js';
-import type { Unit } from './units.js';
+import type { Unit } from './harnesses.js';
 
 /** A unit that needs longer is taken to hang. */
 const maxMinutes = 90;

@@ -7,7 +7,7 @@ import { releases as badReleases } from '../../system/bad-releases/catalogue.js'
 import { knownBugs } from '../../system/mutations/shop/known-bugs.js';
 import { releases } from '../../system/releases/read-surface.js';
 import { takeShard } from './main.js';
-import { listUnits } from './units.js';
+import { listUnits } from './harnesses.js';
 
 const units = listUnits();
 const argumentsOf = (script) =>

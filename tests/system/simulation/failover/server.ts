@@ -11,6 +11,8 @@ export interface StoredLease extends LeaseRow {
   readonly primary: string;
   /** By the clock of the server that wrote it. */
   readonly expiresAtMs: number;
+  /** True in a synchronous mode in which no replica confirms commits. The services then refuse writes. */
+  readonly lacksReplica: boolean;
 }
 
 /** Time without a response after which a replica counts as disconnected. */

@@ -44,6 +44,8 @@ export class SimulatedService {
   private pulsedAtMs = Number.NEGATIVE_INFINITY;
   private nextWriteMs = 0;
   private hadWork = true;
+  /** From the latest lease of the primary, as in `ClusterMonitor.refusal`. */
+  private lacksReplica = false;
   /** Number of times that the service has probed the servers. */
   probes = 0;
 
@@ -114,6 +116,7 @@ export class SimulatedService {
       if (belief?.server === server && belief.epoch === held.epoch)
         belief.untilMs = Math.max(belief.untilMs, untilMs);
       else this.belief = { server, epoch: held.epoch, untilMs };
+      this.lacksReplica = held.lacksReplica;
       this.world.believes(this.name, server, held.epoch);
     });
   }
@@ -133,7 +136,7 @@ export class SimulatedService {
 
   private write(): void {
     const { belief } = this;
-    if (belief === undefined) return;
+    if (belief === undefined || this.lacksReplica) return;
     const { mail, nowMs, isCut, nextId, acknowledged } = this.world;
     const { server, epoch } = belief;
     const id = nextId();

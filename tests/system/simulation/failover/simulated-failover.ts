@@ -1,6 +1,7 @@
 import { timings, type Action, type Memory, type SynchronousMode } from '#protocols/failover/cluster.js';
 import type { Failover } from '#protocols/failover/failover.js';
 import { selectMode } from '#protocols/failover/protection.js';
+import { confirming, isInForce } from '#protocols/failover/synchronous-set.js';
 import type { Mail } from './mail.js';
 import type { SimulatedServer } from './server.js';
 
@@ -38,6 +39,8 @@ export class SimulatedFailover {
   private readonly actedAtMs = new Map<string, number>();
   private nextTickMs = 0;
   private nextRenewalMs = 0;
+  /** The mode in the latest lease that the primary has confirmed. */
+  private announced: SynchronousMode | undefined;
   private reading: (Reading & { member: string; askedAtMs: number; readAtMs: number }) | undefined;
 
   constructor(private readonly world: FailoverWorld) {
@@ -110,6 +113,7 @@ export class SimulatedFailover {
     this.nextRenewalMs = nowMs() + (isUsable ? timings.renewMs : tickMs);
     const askedAtMs = nowMs();
     if (isUsable) this.failover.lease.renewing(reading.readAtMs);
+    const { synchronous, lacksReplica } = this.leaseContent();
     const execute = (): Reading | undefined => {
       if (server.isReplica) return undefined;
       const isStale = (server.lease?.epoch ?? 0) > epoch;
@@ -122,6 +126,7 @@ export class SimulatedFailover {
           seenRenewal: reading.renewal,
           durationMs: timings.leaseMs,
           expiresAtMs: reading.clockMs + timings.leaseMs,
+          lacksReplica,
         });
       return isStale ? undefined : { clockMs: server.clock(nowMs()), renewal: server.lease?.renewal ?? 0 };
     };
@@ -131,10 +136,22 @@ export class SimulatedFailover {
       execute,
       (read) => {
         if (this.isDead || read === undefined || nowMs() - askedAtMs > timeoutMs) return;
-        if (isUsable) this.failover.renewed(epoch, reading.askedAtMs);
+        if (isUsable) {
+          this.failover.renewed(epoch, reading.askedAtMs);
+          this.announced = synchronous;
+        }
         this.reading = { ...read, member: primary, askedAtMs, readAtMs: nowMs() };
       },
     );
+  }
+
+  /** As in `FailoverController.renew`, a mode that is being turned on is announced only once it is in force. */
+  private leaseContent(): { synchronous: SynchronousMode; lacksReplica: boolean } {
+    const { memory } = this.failover;
+    const primary = this.failover.lastOf(memory.primary)!;
+    const synchronous =
+      this.announced === 'none' && !isInForce(memory, primary) ? 'none' : memory.synchronous;
+    return { synchronous, lacksReplica: synchronous !== 'none' && confirming(memory, primary) === 0 };
   }
 
   private act(action: Action): void {

@@ -15,16 +15,13 @@ jobs:
           test "v$(jq -r .version package.json)" = "$GITHUB_REF_NAME"
           test "v$(yq .version charts/tristate/Chart.yaml)" = "$GITHUB_REF_NAME"
 
-  test:
-    needs: version
-    uses: ./.github/workflows/test.yml
-
-  test-all:
+  gate:
     needs: version
     uses: ./.github/workflows/test-all.yml
+    with: { command: 'test:all' }
 
   image:
-    needs: [test, test-all]
+    needs: gate
     strategy:
       matrix:
         include:
@@ -44,7 +41,7 @@ jobs:
           docker push "$image"
 
   publish:
-    needs: image
+    needs: [gate, image]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions: { contents: write, packages: write, id-token: write }
@@ -62,6 +59,9 @@ jobs:
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
           digest=$(docker buildx imagetools inspect "$image" --format '{{json .Manifest}}' | jq -r .digest)
           echo "IMAGE=$image@$digest" >>"$GITHUB_ENV"
+      - name: Store the results of the gate, which `npm run release` demands
+        env: { RESULTS: '${{ needs.gate.outputs.results }}' }
+        run: mkdir .test-results && base64 --decode <<<"$RESULTS" >.test-results/results.jsonl
       - run: npm run release -- --image "$IMAGE"
       - name: Pack, with the repository that npm's trusted publishing compares
         run: |

@@ -1,17 +1,27 @@
+# Runs the search each night, and the gate when release.yml calls it.
 name: test-all
 on:
-  schedule: [{ cron: '17 3 * * 1' }]
+  schedule: [{ cron: '17 3 * * *' }]
   workflow_dispatch:
+    inputs:
+      command: { type: choice, options: ['test:search', 'test:all'] }
   workflow_call:
+    inputs:
+      command: { type: string, required: true }
+    outputs:
+      results:
+        description: .test-results/results.jsonl, in Base64
+        value: ${{ jobs.units.outputs.results }}
 permissions: { contents: read }
 
 jobs:
-  shard:
-    strategy:
-      fail-fast: false
-      matrix: { shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12] }
+  units:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    # The gate aims at 120 minutes, and the search has a budget of 180.
+    timeout-minutes: ${{ inputs.command == 'test:all' && 180 || 240 }}
+    env:
+      COMMAND: ${{ inputs.command == 'test:all' && 'test:all' || 'test:search -- --minutes 180' }}
+    outputs: { results: '${{ steps.gate.outputs.results }}' }
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         # The tests of upgrades build the earlier releases from their commits.
@@ -21,21 +31,36 @@ jobs:
       - name: Install micromamba, with which the tests install Kubernetes
         run: |
           "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/mamba" micromamba=2
+      - name: Restore the results of earlier searches, which decide what runs next
+        if: inputs.command != 'test:all'
+        uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+        with:
+          path: .test-results/results.jsonl
+          key: search-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: search-
       # The cluster's engine is built from the machine's own mirror of packages, which must be a mirror of Debian.
       - name: Run the units as root on Debian
-        env: { SHARD: '${{ matrix.shard }}/${{ strategy.job-total }}' }
         run: |
-          docker run --name units --init --privileged --cgroupns host --env CI --env SHARD \
+          docker run --name units --init --privileged --cgroupns host --env CI --env COMMAND \
             --volume /dev:/dev --volume /var/tmp --volume "$PWD:/checkout:ro" --workdir /srv/tristate \
             --volume "$RUNNER_TEMP/mamba/bin/micromamba:/usr/local/bin/micromamba:ro" \
             --volume "$(command -v helm):/usr/local/bin/helm:ro" --interactive node:24-bookworm bash -e <<'END'
           cp -R /checkout/. .
           apt-get update -q </dev/null
           apt-get install -q -y iproute2 </dev/null
-          npm run test:all -- --shard "$SHARD"
+          npm run $COMMAND
           END
       - name: Print the results and logs
         if: ${{ !cancelled() }}
         run: |
           docker cp units:/srv/tristate/.test-results .
           tail -n +1 .test-results/results.jsonl .test-results/*.log
+      - name: Hand the results of the gate to the release
+        id: gate
+        if: inputs.command == 'test:all'
+        run: echo "results=$(base64 --wrap 0 .test-results/results.jsonl)" >>"$GITHUB_OUTPUT"
+      - if: ${{ !cancelled() && inputs.command != 'test:all' }}
+        uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+        with:
+          path: .test-results/results.jsonl
+          key: search-${{ github.run_id }}-${{ github.run_attempt }}

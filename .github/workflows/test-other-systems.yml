@@ -1,4 +1,4 @@
-# The same tests as in test.yml, on systems for which a release does not wait.
+# The same tests as in test.yml, on further systems.
 name: test-other-systems
 on:
   push: { branches: [main] }

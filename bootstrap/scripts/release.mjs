@@ -17,6 +17,7 @@ const { setUp } = await import('../build/set-up.mjs');
 const HELP = `Usage: npm run release -- --image REPOSITORY:TAG@sha256:DIGEST [--sign KEY --keyring FILE]
 
 Writes the package of the chart to dist/release. An installation from it pulls exactly the given image.
+The present commit must have passed \`npm run test:all\`.
 
   --image      the pushed image, with the digest that \`docker push\` prints
   --sign       name of the GPG key that signs the provenance file
@@ -59,6 +60,13 @@ function copyChart(folder, { repository, tag }) {
   return copy;
 }
 
+async function requireGate() {
+  const { gate } = await import('../../dist/tests/support/test-all/gate.js');
+  const { printSummary } = await import('../../dist/tests/support/test-all/summary.js');
+  if (!printSummary(gate))
+    throw new Failure('This commit has not passed the gate. Run `npm run test:all -- --resume`.');
+}
+
 async function release(values) {
   const image = readImage(values.image);
   const { sign, keyring } = values;
@@ -66,6 +74,7 @@ async function release(values) {
     throw new Failure('--sign and --keyring belong together.');
   const progress = newProgress();
   await setUp(progress);
+  await requireGate();
   await ensureChartTools(progress);
   const { findHelm } = await import('../../dist/tests/system/chart/tools.js');
   const target = join(root, 'dist/release');

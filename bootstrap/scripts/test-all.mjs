@@ -1,4 +1,4 @@
-// `npm run test:all`: all tests, as units that can be listed, resumed and sharded.
+// `npm run test:all`: the gate, which a release must pass.
 import { runTool } from '../shared/run-tool.mjs';
 
 await runTool('tests/support/test-all/main.js', { usesParts: () => false });

@@ -5,11 +5,12 @@ import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { releases as badReleases } from '../../system/bad-releases/catalogue.js';
 import { knownBugs } from '../../system/mutations/shop/known-bugs.js';
-import { releases } from '../../system/releases/read-surface.js';
-import { takeShard } from './main.js';
-import { listUnits } from './harnesses.js';
+import { lastRelease, releases } from '../../system/releases/read-surface.js';
+import { gate, upgradeSuite } from './gate.js';
+import { listHarnesses } from './harnesses.js';
 
-const units = listUnits();
+const harnesses = listHarnesses();
+const units = [...gate, ...harnesses];
 const argumentsOf = (script) =>
   units.filter(({ command }) => command[0].endsWith(`/${script}.mjs`)).map(({ command }) => command.slice(1));
 const sorted = (names: string[]) => names.toSorted();
@@ -28,49 +29,62 @@ function listChecks(folder, calls) {
     .map((text) => text.split('\n'));
 }
 
-it('has units of at most 20 minutes, whose names select no other unit', () => {
-  expect(units.filter(({ minutes }) => minutes > 20)).toEqual([]);
+it('has a gate of at most two hours', () => {
+  expect(gate.reduce((sum, { minutes }) => sum + minutes, 0)).toBeLessThanOrEqual(120);
+});
+
+it('has units of at most an hour, whose names select no other unit', () => {
+  expect(units.filter(({ minutes }) => minutes > 60)).toEqual([]);
   for (const unit of units)
     expect(units.filter(({ name }) => `${name}/`.startsWith(`${unit.name}/`))).toEqual([unit]);
 });
 
-it('runs each test script, except the scripts that only select suites', () => {
+it('watches only code that exists', () => {
+  const files = execFileSync('git', ['ls-files'], { encoding: 'utf8' }).split('\n');
+  const starts = new Set(harnesses.flatMap(({ code }) => code));
+  expect([...starts].filter((start) => !files.some((file) => file.startsWith(start)))).toEqual([]);
+});
+
+it('runs each test script, except the script that only selects the suites of the chart', () => {
   const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
   const unused = Object.keys(scripts).filter(
     (name) =>
-      /^(test|lint|crash)/.test(name) && !units.some(({ command }) => scripts[name] === `node ${command[0]}`),
+      /^(test|lint|crash|simulate)/.test(name) &&
+      !units.some(({ command }) => scripts[name] === `node ${command[0]}`),
   );
-  expect(unused).toEqual(['test:system', 'test:all', 'test:chart']);
+  expect(unused).toEqual(['test:all', 'test:search', 'test:chart']);
 });
 
-it('has each suite that Jest finds exactly once', () => {
-  const listSuites = (...args) =>
-    node('node_modules/jest/bin/jest.js', '--listTests', ...args)
-      .split('\n')
-      .filter((line) => line.endsWith('.ts'))
-      .map((path) => relative('.', path));
-  // A divided suite counts with the unit for its remaining tests.
-  const whole = argumentsOf('test').filter(
-    ([option, pattern]) => option !== '-t' || pattern.startsWith('^(?!'),
-  );
-  const suites = whole.map((args) => args.filter((arg) => arg.endsWith('.ts')));
+it('has each suite on demand exactly once, and each suite that takes a sample', () => {
+  const all = node('node_modules/jest/bin/jest.js', '--listTests')
+    .split('\n')
+    .filter((line) => line.endsWith('.ts'))
+    .map((path) => relative('.', path));
+  const lists = argumentsOf('test').filter((args) => args.includes('--runTestsByPath'));
+  const suites = lists.map((args) => args.filter((arg) => arg.endsWith('.ts')));
   expect(suites).not.toContainEqual([]);
-  expect(sorted([...suites.flat(), ...listSuites('--selectProjects=lint')])).toEqual(sorted(listSuites()));
+  const onDemand = (paths: string[]) =>
+    sorted(paths.filter((path) => path.includes('/on-demand/') && path !== upgradeSuite));
+  expect(onDemand(suites.flat())).toEqual(onDemand(all));
+  const sampled = all.filter((path) => /^import .*runs-all\.js/m.test(readFileSync(path, 'utf8')));
+  // The sample of crash/shop is in a module that the suite imports.
+  expect(suites.flat()).toEqual(expect.arrayContaining([...sampled, 'tests/system/crash/shop.test.ts']));
 });
 
-it.each([
-  [
-    'combinations',
-    Array.from({ length: 40 }, (_, index) => `run-${String(index + 1).padStart(2, '0')} with`),
-  ],
-  ['upgrade', releases.map((commit) => `the release ${commit} is replaced after a stop`)],
-  ['crash/evolve', ['kill-primary before the switch starts afresh', 'kill-primary after switch']],
-])('has each test of the divided suite %s exactly once', (group, tests) => {
-  const parts = units.filter(({ name }) => name.startsWith(`${group}/`));
-  const all = [...tests, 'a new test'];
-  const selected = parts.map(({ command }) => all.filter((test) => new RegExp(command[2], 'i').test(test)));
-  expect(selected).not.toContainEqual([]);
-  expect(sorted(selected.flat())).toEqual(sorted(all));
+it('has each test of an upgrade exactly once, and the data of each release in the gate', () => {
+  const ownersOf = (test: string) =>
+    units
+      .filter(({ command }) => command.includes(upgradeSuite) && new RegExp(command[2], 'i').test(test))
+      .map(({ name }) => name);
+  const source = readFileSync(upgradeSuite, 'utf8');
+  const [afterStop, afterKill] = source.match(/(?<=it\(')is replaced after [^']+/g);
+  for (const commit of releases.slice(0, -1)) {
+    expect(ownersOf(`the release ${commit} ${afterKill}`)).toEqual(['upgrade/older-formats']);
+    expect(ownersOf(`the release ${commit} ${afterStop}`)).toEqual(['older-releases']);
+  }
+  for (const test of [`the release ${lastRelease} ${afterKill}`, `a rolling upgrade from ${lastRelease}`])
+    expect(ownersOf(test)).toEqual(['upgrade/last-release']);
+  expect(ownersOf('a new test')).toEqual(['older-releases']);
 });
 
 it('has each check on kind exactly once, between the installation and the invariants if it needs them', () => {
@@ -110,20 +124,10 @@ it('has each known bug and each bad release exactly once', () => {
     expect(argumentsOf('test-bad-releases').filter(([name]) => name === protocol)).toHaveLength(1);
 });
 
-it.each([1, 3, 8, 12])('divides the units into %i shards of similar duration', (count) => {
-  const shards = Array.from({ length: count }, (_, index) => takeShard(units, [index + 1, count]));
-  expect(sorted(shards.flat().map(({ name }) => name))).toEqual(sorted(units.map(({ name }) => name)));
-  const sums = shards.map((shard) => shard.reduce((sum, { minutes }) => sum + minutes, 0));
-  expect(Math.max(...sums) - Math.min(...sums)).toBeLessThan(10);
-});
-
-it('publishes a release only after all shards', () => {
-  const jobsOf = (name) => parse(readFileSync(`.github/workflows/${name}.yml`, 'utf8')).jobs;
-  expect(jobsOf('release')).toMatchObject({
-    'test-all': { uses: './.github/workflows/test-all.yml' },
-    image: { needs: ['test', 'test-all'] },
-    publish: { needs: 'image' },
+it('publishes a release only after the gate', () => {
+  expect(parse(readFileSync('.github/workflows/release.yml', 'utf8')).jobs).toMatchObject({
+    gate: { uses: './.github/workflows/test-all.yml', with: { command: 'test:all' } },
+    image: { needs: 'gate' },
+    publish: { needs: ['gate', 'image'] },
   });
-  const { shard } = jobsOf('test-all').shard.strategy.matrix;
-  expect(shard).toEqual(shard.map((_, index) => index + 1));
 });

@@ -1,56 +1,103 @@
-/** The units of `npm run test:all`. All minutes are estimates for two cores. */
+/** The harnesses of `npm run test:search`: all tests that the gate omits. */
+import { withImports } from '#bootstrap/build/imports.mjs';
 import { listSources } from '#bootstrap/shared/folders.mjs';
 import { crashActions, provenProtocols } from '../../system/crash/cases.js';
 import { knownBugs } from '../../system/mutations/shop/known-bugs.js';
-import { releases } from '../../system/releases/read-surface.js';
+import { tutorialSuite, upgradeSuite, upgradeTestsOfGate } from './gate.js';
+import { newUnit, type Unit } from './unit.js';
 
-export interface Unit {
-  readonly name: string;
-  /** Shards are divided by this estimate and not by stored durations, so that all machines compute the same shards. */
-  readonly minutes: number;
-  /** The script that Node runs, and its arguments. */
-  readonly command: readonly string[];
+export interface Harness extends Unit {
+  /** The files and folders whose change makes a run more urgent, as beginnings of paths. */
+  readonly code: readonly string[];
+  /** Returns the further arguments and variables for a seed. Without it, each run tests the same cases. */
+  readonly withSeed?: (seed: number) => { readonly args?: string[]; readonly env?: Unit['env'] };
 }
+
+const shopCode = ['packages/', 'services/', 'proto/', 'tools/launcher/'];
+const commitCode = ['packages/protocols/', 'packages/transactions/', 'services/', 'tests/system/simulation/'];
+const crashCode = [...shopCode, 'tests/system/crash/', 'tests/support/customer/'];
+const imageCode = ['Dockerfile', 'deploy/', 'charts/', 'tools/backup/', 'services/database-failover/'];
+const clusterCode = [...imageCode, 'tools/deploy/', 'tests/all/cluster/'];
+
+const combinationSuite = 'tests/system/crash/on-demand/combinations.test.ts';
+const sequenceSuite = 'tests/system/crash/on-demand/evolve-sequences.test.ts';
+const failoverSuite = 'tests/system/simulation/failover.test.ts';
+
+/** A covering set has about 30 runs, and takes two hours. So a seed plays only three of its first 24 runs. */
+const runsOfSeed = (seed: number): string =>
+  `^run-0?(${[1, 2, 3].map((run) => 3 * (seed % 8) + run).join('|')}) `;
+
+const seedOption: Harness['withSeed'] = (seed) => ({ args: ['--seed', `${seed}`] });
+
+const seededHarnesses: Harness[] = [
+  {
+    ...newUnit('simulation/orders', 0.5, 'simulate', '--schedules', '6000'),
+    code: commitCode,
+    withSeed: seedOption,
+  },
+  {
+    ...newUnit('simulation/transfers', 0.5, 'simulate', '--transfers', '--schedules', '6000'),
+    code: commitCode,
+    withSeed: seedOption,
+  },
+  {
+    // The tests that must detect a planted bug are left out, because a few seeds need not reach that bug.
+    ...newUnit(
+      'simulation/failover',
+      0.5,
+      'test',
+      '-t',
+      '^(?!.* detects the )',
+      '--runTestsByPath',
+      failoverSuite,
+    ),
+    code: ['packages/protocols/failover/', 'tests/system/simulation/failover'],
+    withSeed: (seed) => ({ env: { TRISTATE_FIRST_SEED: `${seed}`, TRISTATE_SEEDS: '40' } }),
+  },
+  {
+    ...newUnit('histories', 10, 'crash', '--histories', '--minutes', '9'),
+    code: crashCode,
+    withSeed: seedOption,
+  },
+  {
+    ...newUnit('combinations', 14, 'test', '--runTestsByPath', combinationSuite),
+    code: crashCode,
+    withSeed: (seed) => ({ args: ['-t', runsOfSeed(seed)], env: { TRISTATE_COMBINATION_SEED: `${seed}` } }),
+  },
+  {
+    ...newUnit('evolve-sequences', 15, 'test', '--runTestsByPath', sequenceSuite),
+    code: crashCode,
+    withSeed: (seed) => ({ env: { TRISTATE_SEQUENCE_SEED: `${seed}` } }),
+  },
+];
 
 type Row = [name: string, minutes: number, ...patterns: string[]];
 
-const threeRuns = (index: number): string => `^run-0?(${[1, 2, 3].map((run) => 3 * index + run).join('|')}) `;
-
 /**
- * A suite belongs to the first row whose first pattern begins its path, without "tests/" or "tests/system/". Further patterns divide a long
- * suite by the names of its tests: each pattern gets a unit, and a last unit runs the remaining tests.
+ * A suite belongs to the first row whose pattern begins its path, without "tests/" or "tests/system/". The rows take only
+ * the suites on demand, and the suites of which the gate runs a sample.
  */
 const suiteRows: Row[] = [
-  ['lint', 1.3, 'lint/'],
-  ['quick', 5, '(bench|packages|services|tools|npm-test|support/(customer|jest))/'],
-  ['releases', 0.5, '(bad-)?releases/'],
+  ['tools', 3, '(bench|packages|services|tools|examples|npm-test|support)/'],
   ['chart', 8, 'chart/'],
-  ['database', 5, 'database/'],
+  ['database', 3, 'database/'],
   ['arm', 4, 'other-machines/on-demand/arm'],
-  ['processes', 5, '(support/test-all|examples|processes|other-machines)/'],
-  ['simulation/raft-bugs', 15, 'mutations/raft/on-demand/find'],
-  ['simulation/other', 10, '(simulation|mutations)/'],
+  ['processes', 5, '(processes|other-machines)/'],
+  ['planted-bugs/raft', 15, 'mutations/raft/on-demand/find'],
+  ['planted-bugs/simulation', 10, '(simulation|mutations)/'],
+  ['soak', 15, 'stage-10/on-demand/soak'],
   ['stage-10', 12, 'stage-10/'],
-  ['load/tutorials', 15, 'load/on-demand/tutorials'],
   ['load/workshop', 13, 'load/on-demand/workshop'],
   ['load/other', 15, 'load/'],
   ['integration/on-demand', 18, 'integration/.*on-demand/'],
-  ['integration/other', 7, 'integration/'],
-  [
-    'combinations',
-    14,
-    'crash/on-demand/combinations',
-    ...Array.from({ length: 9 }, (_, index) => threeRuns(index)),
-  ],
+  ['integration/unsampled', 7, 'integration/'],
   ['crash/evolve-record', 10, 'crash/on-demand/evolve-record'],
-  ['crash/evolve-sequences', 15, 'crash/on-demand/evolve-sequences'],
-  ['crash/evolve', 12, 'crash/on-demand/evolve\\.', '^kill-\\w+ before the switch'],
+  ['crash/evolve', 24, 'crash/on-demand/evolve\\.'],
   ['crash/databases', 16, 'crash/on-demand/(separate|lost|stopped)'],
   ['crash/availability', 12, 'crash/on-demand/availability'],
   ['crash/invariant-gauge', 14, 'crash/on-demand/invariant-gauge'],
   ['crash/on-demand', 9, 'crash/on-demand/'],
-  ['crash/other', 7, 'crash/'],
-  ['upgrade', 8, 'e2e/on-demand/upgrade\\.', ...releases.slice(0, -1)],
+  ['crash/unsampled', 7, 'crash/'],
   ['e2e/contracts', 14, 'e2e/on-demand/contract'],
   ['e2e/console', 15, 'e2e/on-demand/.*(console|talk)'],
   ['e2e/evolve-history', 18, 'e2e/on-demand/evolve-history'],
@@ -60,82 +107,124 @@ const suiteRows: Row[] = [
   ['e2e/own-values', 15, 'e2e/on-demand/(own-values|separate|shipping|tickets|external)'],
   ['e2e/backup', 10, 'e2e/on-demand/backup'],
   ['e2e/on-demand', 15, 'e2e/on-demand/'],
-  ['e2e/other', 15, 'e2e/'],
+  ['e2e/unsampled', 15, 'e2e/'],
 ];
 
-function suiteUnits(): Unit[] {
-  const suites = listSources().filter((path) => /\.(test|spec|e2e-spec)\.ts$/.test(path));
-  const owners = suites.map(
-    (path) => suiteRows.find(([, , start]) => new RegExp(`^(tests/(system/)?)?${start}`).test(path))?.[0],
-  );
-  return suiteRows.flatMap(([name, minutes, , ...parts]) => {
-    if (name === 'lint') return unit(name, minutes, 'lint');
-    const args = ['--runTestsByPath', ...suites.filter((_, index) => owners[index] === name)];
-    if (parts.length === 0) return unit(name, minutes, 'test', ...args);
-    return [...parts, `^(?!.*(${parts.join('|')}))`].map((part, index) =>
-      unit(`${name}/${index + 1}`, minutes, 'test', '-t', part, ...args),
-    );
+/** True if a suite runs more cases here than in the gate. */
+function isSampled(suite: string): boolean {
+  return withImports([`dist/${suite.replace(/ts$/, 'js')}`]).includes('dist/tests/support/run/runs-all.js');
+}
+
+function suiteHarnesses(): Harness[] {
+  const placed = [tutorialSuite, upgradeSuite, combinationSuite, sequenceSuite];
+  const suites = listSources()
+    .filter((path) => /\.(test|spec|e2e-spec)\.ts$/.test(path) && !placed.includes(path))
+    .filter((path) => path.includes('/on-demand/') || isSampled(path));
+  const findRow = (path: string): Row | undefined =>
+    suiteRows.find(([, , start]) => new RegExp(`^(tests/(system/)?)?${start}`).test(path));
+  return suiteRows.map((row) => {
+    const [name, minutes] = row;
+    const own = suites.filter((path) => findRow(path) === row);
+    // A suite's tools stand in its folder, or above its folder `on-demand`.
+    const folders = own.map((path) => path.replace(/(on-demand\/)?[^/]+$/, ''));
+    const code = [...shopCode, ...(name === 'chart' ? ['charts/'] : ['tools/']), ...folders];
+    return { ...newUnit(name, minutes, 'test', '--runTestsByPath', ...own), code };
   });
 }
 
-/** This check judges the checks before it, so it ends each unit that uses the default installation. */
-const verify = '^all invariants hold';
-
-/** Each unit creates its own cluster. The rollback undoes "one more instance", so these two checks stay together. */
-const clusterRows: Row[] = [
-  ['load', 18, '^other namespaces', '^Redis demands', '^load: ', verify],
-  ['rollouts', 17, '^one more instance', '^a rollback', '^a new version', '^services restart', verify],
-  ['crashes', 15, '^an order has one outcome', '^a (stopped|killed) primary', '^all database pods', verify],
-  ['stages', 16, '^stages 8 and 4', '^new database passwords', verify, '^only volumes remain'],
-  ['calm', 18, '^calm: (?!.*(restart|drain))'],
-  ['calm-nodes', 18, '^calm: .*(restart|drain)'],
-  ['evolve', 16, '^an order of stage 4', '^a lost failover record'],
-  ['layout', 12, '^layout separate: '],
-  ['autoscaler', 8.5, '^an autoscaler'],
-  ['upgrade', 18, '^orders of the last release'],
+/** The checks of a row share one cluster. One row for all checks would not fit into most budgets. */
+const sharedClusterRows: Row[] = [
+  [
+    'installed',
+    51,
+    '^(other namespaces|Redis demands|load: |an order has one outcome|one more instance|a rollback|a new version)',
+    '^(a (stopped|killed) primary|services restart|all database pods|stages 8 and 4|new database passwords)',
+    '^(all invariants hold|only volumes remain)',
+  ],
+  ['calm', 31, '^calm: '],
+  [
+    'topologies',
+    27,
+    '^an order of stage 4',
+    '^a lost failover record',
+    '^layout separate: ',
+    '^an autoscaler',
+  ],
+  [
+    'data',
+    50,
+    '^(orders of the last release|persistence: (data|an emptied single)|backup: )',
+    '^(a second sync|a PostgreSQL like)',
+  ],
+];
+/** Each of these checks creates its cluster as a user does. */
+const ownClusterRows: Row[] = [
   ['deploy-under-orders', 16, '^deploy under orders'],
   ['deploy-stages', 12, '^deploy stages'],
   ['unkind-deploy', 20, '^unkind deploy'],
-  ['restore', 14, '^persistence: .*restore'],
-  ['backup', 18, '^backup: '],
   ['new-cluster', 12, '^new cluster: '],
-  ['storage', 19, '^persistence: data', '^a second sync', '^a PostgreSQL like'],
-];
-const userRows: Row[] = [
   ['deploy-loop', 14, '^deploy loop'],
-  ['tutorial', 20, "^the developer's tutorial"],
 ];
 
-export function listUnits(): Unit[] {
-  const otherActions = crashActions.filter((action) => action !== 'crash').join();
+function clusterUnits(): Unit[] {
   return [
-    ...suiteUnits(),
-    unit('package', 12, 'test-package', '--all'),
-    unit('containers', 20, 'test-containers', '--all'),
-    unit('engines', 8, 'test-engines'),
-    ...[...new Set(knownBugs.map(({ bug }) => bug.replace(/:.*/, '')))].map((subject) =>
-      unit(`mutations/${subject.toLowerCase().replaceAll(' ', '-')}`, 2, 'test-mutations', `${subject}:`),
+    ...[...sharedClusterRows, ...ownClusterRows].map(([name, minutes, ...checks]) =>
+      newUnit(`cluster/${name}`, minutes, 'test-cluster', ...checks),
     ),
-    ...provenProtocols.map((protocol) => unit(`bad-releases/${protocol}`, 12, 'test-bad-releases', protocol)),
-    ...provenProtocols.flatMap((protocol) => [
-      unit(`campaign/${protocol}/crashes`, 7, 'crash', '--protocol', protocol, '--action', 'crash'),
-      unit(`campaign/${protocol}/other`, 7, 'crash', '--protocol', protocol, '--action', otherActions),
-      unit(`campaign/${protocol}/transfers`, 7, 'crash', '--protocol', protocol, '--transfers'),
-    ]),
-    unit('campaign/kills', 10, 'crash', '--kill'),
-    ...[1, 6, 11].map((seed) =>
-      unit(`histories/${seed}`, 20, 'crash', '--histories', '--minutes', '19', '--seed', `${seed}`),
-    ),
-    ...[...clusterRows, ...userRows].map(([name, minutes, ...checks]) =>
-      unit(`cluster/${name}`, minutes, 'test-cluster', ...checks),
-    ),
-    ...userRows.map(([name, minutes, ...checks]) =>
-      unit(`minikube/${name}`, minutes, 'test-cluster', '--minikube', ...checks),
-    ),
+    newUnit('minikube/deploy-loop', 14, 'test-cluster', '--minikube', '^deploy loop'),
+    newUnit('minikube/tutorial', 20, 'test-cluster', '--minikube', "^the developer's tutorial"),
   ];
 }
 
-function unit(name: string, minutes: number, script: string, ...args: string[]): Unit {
-  const folder = script === 'test' ? 'bootstrap' : 'bootstrap/scripts';
-  return { name, minutes, command: [`${folder}/${script}.mjs`, ...args] };
+function campaignUnits(): Unit[] {
+  const otherActions = crashActions.filter((action) => action !== 'crash').join();
+  return [
+    ...provenProtocols.flatMap((protocol) => [
+      newUnit(`campaign/${protocol}/crashes`, 7, 'crash', '--protocol', protocol, '--action', 'crash'),
+      newUnit(`campaign/${protocol}/other`, 7, 'crash', '--protocol', protocol, '--action', otherActions),
+      newUnit(`campaign/${protocol}/transfers`, 7, 'crash', '--protocol', protocol, '--transfers'),
+    ]),
+    newUnit('campaign/kills', 10, 'crash', '--kill'),
+  ];
+}
+
+function mutationHarnesses(): Harness[] {
+  return [...new Set(knownBugs.map(({ bug }) => bug.replace(/:.*/, '')))].map((subject) => ({
+    ...newUnit(`mutations/${subject.toLowerCase().replaceAll(' ', '-')}`, 2, 'test-mutations', `${subject}:`),
+    code: knownBugs
+      .filter(({ bug }) => bug.startsWith(`${subject}:`))
+      .flatMap(({ file, suite }) => [file, suite]),
+  }));
+}
+
+const watching = (code: readonly string[], ...units: Unit[]): Harness[] =>
+  units.map((unit) => ({ ...unit, code }));
+
+/** Harnesses that have never run start in this order. */
+export function listHarnesses(): Harness[] {
+  const otherUpgrades = ['-t', `^(?!.*(${upgradeTestsOfGate}))`, '--runTestsByPath', upgradeSuite];
+  return [
+    ...seededHarnesses,
+    ...watching(crashCode, ...campaignUnits()),
+    ...watching([...shopCode, upgradeSuite], newUnit('older-releases', 30, 'test', ...otherUpgrades)),
+    ...watching(clusterCode, ...clusterUnits()),
+    ...watching(
+      [...imageCode, 'docker-compose.yml', 'tests/all/containers/'],
+      newUnit('containers', 20, 'test-containers', '--all'),
+    ),
+    ...watching(
+      [...shopCode, 'deploy/engines/', 'tests/all/engines/'],
+      newUnit('engines', 8, 'test-engines'),
+    ),
+    ...watching(
+      ['package.json', 'bootstrap/', 'tests/all/package/'],
+      newUnit('installations', 12, 'test-package', '--all'),
+    ),
+    ...suiteHarnesses(),
+    ...watching(
+      ['services/', 'tools/experiments/', 'tests/system/bad-releases/'],
+      ...provenProtocols.map((name) => newUnit(`bad-releases/${name}`, 12, 'test-bad-releases', name)),
+    ),
+    ...mutationHarnesses(),
+  ];
 }

@@ -1,12 +1,10 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from '@jest/globals';
 import { findProcess } from '#launcher/system/process-table.js';
 import { renderTotals } from '../../system/crash/histories/command.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { newTempFolder } from '../run/temp-folder.js';
+import { CheckoutForTest } from './checkout-for-test.js';
 import { resultsFile } from './results.js';
 import { judgeOutput } from './run-unit.js';
 
@@ -15,17 +13,10 @@ const fails = `console.log('the cause'); process.exit(3);`;
 /** Waits in a grandchild of the runner, as Jest does. */
 const waits = `child_process.execSync('echo $$ >new.tmp; mv new.tmp pid.tmp; until [ -e go.tmp ]; do sleep 0.1; done'); ${passes}`;
 
-let folder;
-const read = (file) => readFileSync(join(folder, file), 'utf8');
-const write = (file, text = '') => writeFileSync(join(folder, file), text);
+let checkout: CheckoutForTest;
+const read = (file) => readFileSync(join(checkout.folder, file), 'utf8');
 const until = (condition) => waitUntil(String(condition), 100_000, () => condition() || undefined);
-const untilWaiting = () => until(() => existsSync(join(folder, 'pid.tmp')));
-const git = (line) => execFileSync('git', line.split(' '), { cwd: folder, encoding: 'utf8', stdio: 'pipe' });
-function commit() {
-  git('add .');
-  git('-c user.name=test -c user.email=test@example.com commit --no-gpg-sign --allow-empty -m change');
-  return git('rev-parse HEAD').slice(0, 8);
-}
+const untilWaiting = () => until(() => existsSync(join(checkout.folder, 'pid.tmp')));
 
 function start(scripts, ...args) {
   const units = Object.entries(scripts).map(([name, script]) => ({
@@ -33,28 +24,13 @@ function start(scripts, ...args) {
     minutes: 1,
     command: ['--eval', script],
   }));
-  const program = `const [args, units, folder] = ${JSON.stringify([args, units, folder])};
-    import('./dist/tests/support/test-all/main.js').then(({ main }) => main(args, () => units, folder));`;
-  const child = spawn(process.execPath, ['--eval', program]);
-  let text = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (chunk) => (text += chunk));
-  const ended = once(child, 'close').then(([code]) => ({
-    code,
-    text,
-    ran: [...(text.match(/(?<=^… )\S+(?= +about)/gm) ?? [])],
-  }));
-  return { child, ended, output: () => text };
+  return checkout.start('main', JSON.stringify(units), args);
 }
 const run = (scripts, ...args) => start(scripts, ...args).ended;
 const result = (code, ran, pattern) => ({ code, ran, text: expect.stringMatching(pattern) });
 
-let head;
 beforeEach(() => {
-  folder = newTempFolder();
-  git('init');
-  write('.gitignore', '.test-results\n*.tmp\n');
-  head = commit();
+  checkout = new CheckoutForTest();
 });
 
 it('continues after a failure, and still names the failure after a pass', async () => {
@@ -65,10 +41,10 @@ it('continues after a failure, and still names the failure after a pass', async 
   expect(await run(fixed, '--resume', 'a', 'b')).toEqual(
     result(1, ['a'], /also failed on this commit:\n +a /),
   );
-  commit();
-  expect(await run(fixed, 'a')).toEqual(result(0, ['a'], `Earlier failures:\n  a  ${head}`));
+  checkout.commit();
+  expect(await run(fixed, 'a')).toEqual(result(0, ['a'], `Earlier failures:\n  a  ${checkout.firstCommit}`));
   expect(await run(fixed, '--summary')).toEqual(
-    result(1, [], `another commit:\n  b  ${head}.*\n\nNever ran:\n  c`),
+    result(1, [], `another commit:\n  b  ${checkout.firstCommit}.*\n\nNever ran:\n  c`),
   );
 });
 
@@ -82,55 +58,58 @@ it.each([
   child.kill(signal);
   expect(await ended).toMatchObject({ code, ran: ['a', 'b'] });
   await until(() => findProcess(Number(read('pid.tmp'))) === undefined);
-  write('go.tmp');
+  checkout.write('go.tmp');
   expect(await run(scripts, '--resume')).toEqual(result(0, ['b', 'c'], '3 of 3 units passed'));
 });
 
 it.each(['tracked', 'untracked'])(
   'counts a pass only for the same content of a changed %s file',
   async (file) => {
-    write('tracked');
-    commit();
-    write(file, 'first');
+    checkout.write('tracked');
+    checkout.commit();
+    checkout.write(file, 'first');
     expect(await run({ a: passes })).toEqual(result(0, ['a'], 'uncommitted changes'));
-    write(file, 'second');
+    checkout.write(file, 'second');
     expect(await run({ a: passes }, '--summary')).toEqual(result(1, [], 'only on another commit'));
   },
 );
 
 it('does not count a pass during which the code has changed', async () => {
   expect(await run({ a: `fs.writeFileSync('source', ''); ${passes}` })).toEqual(
-    result(1, ['a'], `${head}\\.\\.${head}\\+`),
+    result(1, ['a'], `${checkout.firstCommit}\\.\\.${checkout.firstCommit}\\+`),
   );
 });
 
 it('reports damaged lines, and repeats only the unit whose result is lost', async () => {
   const scripts = { a: passes, b: passes };
   await run(scripts);
-  write(resultsFile, `null${read(resultsFile).slice(0, -9)}`);
+  checkout.write(resultsFile, `null${read(resultsFile).slice(0, -9)}`);
   expect(await run(scripts, '--resume')).toEqual(result(0, ['b'], /Damaged.*\n.*jsonl:1\n.*jsonl:8\n/));
 });
 
-it('lets two shards in one folder take turns, and keeps the results of both', async () => {
+it('selects a group, and refuses a second run in the same checkout', async () => {
   const scripts = { 'group/a': waits, 'group/b': passes, groups: fails };
-  const first = start(scripts, 'group', '--shard', '1/2');
+  const first = start(scripts, 'group');
   await untilWaiting();
-  const second = start(scripts, 'group', '--shard', '2/2');
-  await until(() => second.output().includes('group/b waits for group/a'));
-  write('go.tmp');
-  expect([await first.ended, await second.ended]).toMatchObject([{ ran: ['group/a'] }, { ran: ['group/b'] }]);
-  expect(await run(scripts, 'group', '--summary')).toEqual(result(0, [], '2 of 2 units passed'));
+  const second = await run(scripts, 'groups');
+  checkout.write('go.tmp');
+  expect(second).toEqual(result(1, [], 'already runs in this checkout'));
+  expect(await first.ended).toEqual(result(0, ['group/a', 'group/b'], '2 of 2 units passed'));
 });
 
-it.each(['a typo', '--shard 0/1', '--shard 2/1', '--shard 1/2', '--summary --resume'])(
-  'rejects %s',
-  async (line) => {
-    expect(await run({ a: passes }, ...line.split(' '))).toEqual(result(2, [], /^error: /));
-  },
-);
+it('lists a measured time only for a unit that has passed', async () => {
+  await run({ a: passes, b: fails });
+  expect(await run({ a: passes, b: fails }, '--list')).toEqual(
+    result(0, [], /^a +[\d.]+ min +measured\nb +1.0 min +estimated\n/),
+  );
+});
+
+it.each(['a typo', '--summary --resume'])('rejects %s', async (line) => {
+  expect(await run({ a: passes }, ...line.split(' '))).toEqual(result(2, [], /^error: /));
+});
 
 it('says that it needs a clone', async () => {
-  rmSync(join(folder, '.git/refs/heads'), { recursive: true });
+  rmSync(join(checkout.folder, '.git/refs/heads'), { recursive: true });
   expect(await run({ a: passes })).toEqual(result(1, [], 'needs a clone'));
 });
 
@@ -148,9 +127,16 @@ it.each([
   ['passed', 0, '✓ 12 of 12  kill redis'],
   ['passed', 0, renderTotals({ rounds: 66, failedRounds: 0 })],
   ['failed', 1, renderTotals({ rounds: 66, failedRounds: 1 })],
+  ['passed', 0, '6000 schedules in 20.0 s: 300 a second; 0 violations'],
+  ['failed', 0, '0 schedules in 0.0 s: 0 a second; 0 violations'],
   ['failed', 0, '✓ 1 of 12  kill nginx'],
   ['failed', 0, '0 passed, 0 failed, 31 skipped'],
   ['failed', 'SIGKILL', '2 passed, 0 failed'],
 ])('judges a unit as %s after exit %s with %j', (outcome, exit, output) => {
   expect(judgeOutput(exit, output)).toMatchObject({ outcome });
+});
+
+it('accepts a skipped test where the unit allows it, but no run without a passed test', () => {
+  expect(judgeOutput(0, 'Skipped: a test\n2 passed, 0 failed, 1 skipped', true).outcome).toBe('passed');
+  expect(judgeOutput(0, 'Skipped: a test\n0 passed, 0 failed, 1 skipped', true).outcome).toBe('failed');
 });

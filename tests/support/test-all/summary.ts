@@ -1,5 +1,6 @@
 import { alignColumns } from '#rendering/text-table.js';
 import { readAttempts, readCommit, resultsFile, type Attempt } from './results.js';
+import type { Unit } from './unit.js';
 
 const headings = {
   passed: 'Passed',
@@ -27,9 +28,17 @@ export function judgeUnit(
   return { status: current.some(({ outcome }) => outcome === 'failed') ? 'flaky' : 'passed', last };
 }
 
-export function describeAttempt({ unit, commit, outcome, durationMs, reason = '', log }: Attempt): string[] {
+export function describeAttempt({
+  unit,
+  seed,
+  commit,
+  outcome,
+  durationMs,
+  reason = '',
+  log,
+}: Attempt): string[] {
   return [
-    unit,
+    seed === undefined ? unit : `${unit}, seed ${seed}`,
     commit,
     `${(durationMs / 60_000).toFixed(1)} min`,
     outcome === 'passed' ? '' : `${log}  ${reason}`,
@@ -37,10 +46,10 @@ export function describeAttempt({ unit, commit, outcome, durationMs, reason = ''
 }
 
 /** @returns true if all these units have passed on the current commit, and never failed on it */
-export function printSummary(names: readonly string[], total: number): boolean {
+export function printSummary(chosen: readonly Unit[], total = chosen.length): boolean {
   const commit = readCommit();
   const { attempts, damagedLines } = readAttempts();
-  const units = names.map((name) => ({ name, ...judgeUnit(name, attempts, commit) }));
+  const units = chosen.map(({ name }) => ({ name, ...judgeUnit(name, attempts, commit) }));
   for (const [status, heading] of Object.entries(headings)) {
     const found = units.filter((unit) => unit.status === status);
     printSection(
@@ -59,11 +68,14 @@ export function printSummary(names: readonly string[], total: number): boolean {
     'Damaged lines, whose results are lost',
     damagedLines.map((line) => [`${resultsFile}:${line}`]),
   );
-  const passed = units.filter(({ status }) => status === 'passed').length;
+  const passed = units.filter(({ status }) => status === 'passed');
+  const minutes = passed.reduce((sum, { last }) => sum + (last?.durationMs ?? 0), 0) / 60_000;
   const tree = commit.includes('+') ? ', which has uncommitted changes' : '';
-  const others = names.length < total ? ` --summary shows all ${total} units.` : '';
-  console.log(`\n${passed} of ${names.length} units passed on ${commit}${tree}.${others}`);
-  return passed === names.length;
+  const others = chosen.length < total ? ` --summary shows all ${total} units.` : '';
+  console.log(
+    `\n${passed.length} of ${chosen.length} units passed in ${minutes.toFixed(1)} min on ${commit}${tree}.${others}`,
+  );
+  return passed.length === chosen.length;
 }
 
 function printSection(heading: string, rows: readonly string[][]): void {

@@ -6,8 +6,10 @@ import { runFailover, type FailoverOutcome, type FailoverRun } from './failover/
 
 const names = ['postgres-1', 'postgres-2', 'postgres-3'];
 
-/** Number of schedules in a test run; TRISTATE_SEEDS in the environment changes it. */
-const seeds = Array.from({ length: Number(process.env['TRISTATE_SEEDS'] ?? 12) }, (_, index) => index + 1);
+const firstSeed = Number(process.env['TRISTATE_FIRST_SEED'] ?? 1);
+const seedsOf = (count: number): number[] => Array.from({ length: count }, (_, index) => firstSeed + index);
+/** The schedules of most tests. The search sets both variables. */
+const seeds = seedsOf(Number(process.env['TRISTATE_SEEDS'] ?? 12));
 
 class Hasty extends Failover<Memory> {
   override decide(nowMs: number): Decision<Memory> {
@@ -67,12 +69,12 @@ describe('a primary, its replicas and two instances of the database failover wit
   );
 
   const changing = { synchronous: 'flush', faults: true, changesMode: true } as const;
-  const moreSeeds = Array.from({ length: 5 * seeds.length }, (_, index) => index + 1);
+  const moreSeeds = seedsOf(5 * seeds.length);
 
   it('keeps every write of a synchronous mode, and admits every loss, while the mode changes', () => {
     const outcomes = moreSeeds.map((seed) => runFailover({ seed, ...changing }));
     for (const [index, outcome] of outcomes.entries())
-      expect(tellOf({ seed: index + 1, ...changing }, outcome)).toBe('');
+      expect(tellOf({ seed: firstSeed + index, ...changing }, outcome)).toBe('');
     expect(outcomes.some(({ lost }) => lost > 0)).toBe(true);
   });
 

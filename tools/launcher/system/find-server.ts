@@ -7,7 +7,7 @@ export function findServer(name: string): string {
   const path = findProgram(name);
   if (path === undefined)
     throw new Failure(
-      `${name} is missing. \`npx tristate up\` installs what the shop needs, \`npm run test:all\` what all tests need.`,
+      `${name} is missing. \`npx tristate up\` installs what the shop needs, \`npm run test:search\` what all tests need.`,
     );
   return path;
 }

@@ -35,7 +35,7 @@ export async function checkHistories(minutes: number, firstSeed: number, json: b
   process.exitCode = Math.sign(totals.failedRounds);
 }
 
-/** Ends with the count of passed rounds, without which `npm run test:all` does not accept a unit. */
+/** Ends with the count of passed rounds, without which the search does not accept a run. */
 export function renderTotals(totals: { rounds: number; failedRounds: number }): string {
   const header = Object.keys(totals).map((name) => name.replace('failedRounds', 'failed rounds'));
   const table = renderTable(header, [Object.values(totals).map(String)]);

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { root } from '../../chart/tools.js';
 import { knownBugs } from './known-bugs.js';
 
-/** `npm run test:all` puts each of these bugs back, and its suite must fail. */
+/** `npm run test:mutations` puts each of these bugs back, and its suite must fail. */
 describe('a known bug can be put back', () => {
   it.each(knownBugs)('$bug', ({ file, search, suite }) => {
     const text = readFileSync(path.join(root, file), 'utf8');

@@ -5,6 +5,7 @@ import { commitGroup } from '../../commit/view/commit-group.js';
 import { simulation as paxos } from '../../paxos/view/paxos-simulation.js';
 import { simulation as raft } from '../../raft/view/raft-simulation.js';
 import { record, sentenceOf } from './record.js';
+import { runsAll } from '../../../../tests/support/run/runs-all.js';
 
 // Each sentence that narrates a simulation step claims that something happened. The simulation derives the sentence
 // from the effects of a single event in one process. This test checks the claim independently, against the whole
@@ -315,7 +316,7 @@ function holds(claim, recording, step, who, frameMs) {
   return false;
 }
 
-const seeds = process.env['TRISTATE_TESTS'] === 'all' ? 60 : 6;
+const seeds = runsAll ? 60 : 6;
 
 test.each([
   ['Raft', raft, raftClaims],

@@ -1,0 +1,27 @@
+/** The units of `npm run test:all`, which every release must pass. A test keeps the sum of their minutes within two hours. */
+import { lastRelease, releases } from '../../system/releases/read-surface.js';
+import { newUnit, type Unit } from './unit.js';
+
+export const upgradeSuite = 'tests/system/e2e/on-demand/upgrade.test.ts';
+export const tutorialSuite = 'tests/system/load/on-demand/tutorials.test.ts';
+
+/** A killed shop leaves unfinished transactions, so its data has more kinds of records than the data of a stopped shop. */
+const olderFormats = `^the release (${releases.slice(0, -1).join('|')}) is replaced after kill`;
+/** Matches the names of the tests that the gate takes from `upgradeSuite`. The search runs the other tests. */
+export const upgradeTestsOfGate = `${lastRelease}|${olderFormats}`;
+
+/** The quick units come first, so that most faults show early. */
+export const gate: readonly Unit[] = [
+  newUnit('ci/lint', 2, 'lint'),
+  newUnit('ci/quick', 5, 'test'),
+  // These suites skip the tests that belong to the search, or to other stages.
+  { ...newUnit('ci/system', 28, 'test-system'), allowsSkips: true },
+  newUnit('package', 3, 'test-package'),
+  newUnit('upgrade/last-release', 8, 'test', '-t', lastRelease, '--runTestsByPath', upgradeSuite),
+  newUnit('upgrade/older-formats', 20, 'test', '-t', olderFormats, '--runTestsByPath', upgradeSuite),
+  newUnit('tutorials/machine', 15, 'test', '--runTestsByPath', tutorialSuite),
+  newUnit('compose', 8, 'test-containers'),
+  // The tutorial's first command creates a cluster, and its last command deletes it, so it cannot share one.
+  newUnit('tutorials/kind', 20, 'test-cluster', "^the developer's tutorial"),
+  newUnit('restore-on-kind', 10, 'test-cluster', '^persistence: emptied servers'),
+];

@@ -49,7 +49,7 @@ export async function followTutorial({ tool }: Target): Promise<string> {
 
 /** The first and the last step have a command for each tool. In between, a user of minikube adds `--minikube`. */
 function commandsFor(tool: Tool): string[] {
-  const all = commandsOf('developer') as string[];
+  const all = commandsOf('developer');
   if (tool === 'kind') return all.filter((line) => !line.includes('minikube'));
   return all
     .slice(all.findIndex((line) => line.includes('--minikube')))

@@ -1,16 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { newProgram } from '#cli/main.js';
-import { repositoryRoot } from '#launcher/repository.js';
+import { readCommands } from '../../support/manual-commands.js';
 
 const program = newProgram();
 
-/** The commands in the `sh` blocks of a tutorial. A here-document belongs to its command. */
-export function commandsOf(tutorial) {
-  const page = readFileSync(join(repositoryRoot, 'docs/guide/tutorials', `${tutorial}.md`), 'utf8');
-  return [...page.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block]) =>
-    block.match(/^.*<<'EOF'\n[^]*?^EOF$|^.+$/gm),
-  );
+/** The commands in the `sh` blocks of a tutorial. */
+export function commandsOf(tutorial: string): string[] {
+  return readCommands(`tutorials/${tutorial}.md`).map(({ line }) => line);
 }
 
 export function wordsOf(line) {
@@ -34,8 +29,7 @@ export function parseTristate(line) {
     const inner = command.commands.find((one) => one.name() === operands[0]);
     if (inner === undefined) {
       const accepted = command.registeredArguments;
-      const surplus =
-        accepted.at(-1)?.variadic && words.includes('--') ? [] : operands.slice(accepted.length);
+      const surplus = accepted.at(-1)?.variadic ? [] : operands.slice(accepted.length);
       const [extra] = [...surplus, ...unknown];
       if (extra !== undefined) throw new Error(`${command.name()} does not accept ${extra}`);
       return command;

@@ -35,8 +35,6 @@ export interface BenchShopOptions {
   readonly values?: Mapping;
   /** Keeps the overload protection and the deadline of orders, which most benchmarks turn off. */
   readonly sheds?: boolean;
-  /** NODE_OPTIONS of the services. */
-  readonly nodeOptions?: string;
   /** Further environment variables of the services. */
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -53,17 +51,7 @@ export class BenchShop {
 
   constructor(
     readonly port: number,
-    {
-      stage,
-      progress,
-      transport,
-      replicas,
-      retention,
-      values,
-      sheds,
-      nodeOptions,
-      environment,
-    }: BenchShopOptions,
+    { stage, progress, transport, replicas, retention, values, sheds, environment }: BenchShopOptions,
   ) {
     this.watcher = removeShopWhenOrphaned(this.folder);
     this.shop = new LocalShop({
@@ -85,7 +73,6 @@ export class BenchShop {
         sources: ['the options of the benchmark'],
         notices: [],
       },
-      ...(nodeOptions !== undefined && { nodeOptions }),
       ...(environment !== undefined && { environment }),
     });
   }
@@ -128,10 +115,6 @@ export class BenchShop {
     const [primary] = this.postgresPorts;
     if (primary === undefined) throw new Error('the shop has no PostgreSQL');
     return primary;
-  }
-
-  get replicaPorts(): number[] {
-    return this.postgresPorts.slice(1);
   }
 
   get adminToken(): string {

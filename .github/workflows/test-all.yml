@@ -44,7 +44,7 @@ jobs:
           docker run --name units --init --privileged --cgroupns host --env CI --env COMMAND \
             --volume /dev:/dev --volume /var/tmp --volume "$PWD:/checkout:ro" --workdir /srv/tristate \
             --volume "$RUNNER_TEMP/mamba/bin/micromamba:/usr/local/bin/micromamba:ro" \
-            --volume "$(command -v helm):/usr/local/bin/helm:ro" --interactive node:24-bookworm bash -e <<'END'
+            --volume "$(command -v helm):/usr/local/bin/helm:ro" --interactive node:26-bookworm bash -e <<'END'
           cp -R /checkout/. .
           apt-get update -q </dev/null
           apt-get install -q -y iproute2 </dev/null

@@ -10,10 +10,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { runner: macos-15, node: 24 }
+        runner:
+          - macos-15
           # The oldest supported system. GitHub retires this runner in spring 2027.
-          - { runner: ubuntu-22.04, node: 20.19.0 }
+          - ubuntu-22.04
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
@@ -21,7 +21,7 @@ jobs:
         # The test of an upgrade builds the last release from its commit.
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
-        with: { node-version: '${{ matrix.node }}', cache: npm }
+        with: { node-version: 26, cache: npm }
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
         with: { version: v4.1.4 }
       - run: .ci/run

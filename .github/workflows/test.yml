@@ -11,9 +11,9 @@ jobs:
       matrix:
         include:
           # The oldest supported Node, and the newest.
-          - { runner: ubuntu-24.04, node: 20.19.0 }
+          - { runner: ubuntu-24.04, node: 26 }
           - { runner: ubuntu-24.04, node: latest }
-          - { runner: ubuntu-24.04-arm, node: 24 }
+          - { runner: ubuntu-24.04-arm, node: 26 }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
@@ -39,7 +39,7 @@ jobs:
         # The checks of upgrades build the earlier releases from their commits.
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
         with: { version: v4.1.4 }
       - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0

@@ -45,7 +45,7 @@ export function listServiceEntries() {
 
 /**
  * Puts each of the shop's own programs and the packages that it uses into one script. A service consists of a thousand modules,
- * and on Node 20 loading them one by one takes more than half of the time in which eight processes start.
+ * and loading them one by one takes much of the time in which a process starts.
  *
  * The services that run on Nest have most of their code in common, and share a script. Each other program has its own,
  * because a process keeps the whole text of its script in memory.
@@ -118,8 +118,8 @@ async function bundle(folder, scripts, { unbundled = [], ...options }) {
 }
 
 /**
- * Node 20 can cache the bytecode of a script, but not that of an ES module. So the script is one function, which
- * code-cache.mjs calls. It runs only the modules of the program that is asked for.
+ * Node can cache the bytecode of a script with all functions that have run, but not that of an ES module.
+ * So the script is one function, which code-cache.mjs calls. It runs only the modules of the program that is asked for.
  */
 function writeScript(outfile, programs, { keepNames, plugins }) {
   const contents = Object.entries(programs)
@@ -134,7 +134,7 @@ function writeScript(outfile, programs, { keepNames, plugins }) {
     platform: 'node',
     // The only format in which a main module may use `await`.
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     supported: { 'dynamic-import': false },
     define: { 'import.meta': 'entryImportMeta' },
     keepNames,
@@ -146,12 +146,11 @@ function writeScript(outfile, programs, { keepNames, plugins }) {
     legalComments: 'none',
     sourcemap: true,
     sourcesContent: false,
-    // The function is the value of the script, and the export of the same file as a CommonJS module. Node 20 lacks
-    // `navigator`: without it, the client of PostgreSQL loads Node's `fetch` to find out where it runs.
+    // The function is the value of the script, and the export of the same file as a CommonJS module.
     banner: {
       js: `(typeof module === 'object' ? module : {}).exports =
         (function (bundledPrograms, require, entryImportMeta, importExternal) {
-        'use strict'; globalThis.navigator ??= { userAgent: 'Node.js' };`,
+        'use strict';`,
     },
     footer: { js: '});' },
     logLevel: 'silent',
@@ -176,10 +175,10 @@ export const { main } = await runBundled(import.meta, ${from(scriptPath)}, ${JSO
  */
 function nameOnlyClasses(text) {
   if (!text.includes('__name=')) return text;
-  const helper = /__name=\s*\(\s*target,\s*value\)\s*=>/;
-  const isNamed = "target.name===value||!Object.hasOwn(target,'prototype')";
+  const helper = /__name=\s*\(\s*(target\d*),\s*(value\d*)\)\s*=>/;
+  const isNamed = "$1.name===$2||!Object.hasOwn($1,'prototype')";
   if (!helper.test(text)) throw new Error('esbuild keeps names in another way: adapt this function');
-  return text.replace(helper, `$&${isNamed}?target:`);
+  return text.replace(helper, `$&${isNamed}?$1:`);
 }
 
 /**

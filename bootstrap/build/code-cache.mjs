@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
-import * as zlib from 'node:zlib';
+import { crc32 } from 'node:zlib';
 
 import { codeCacheFolder } from '../shared/user-folders.mjs';
 import '../shared/work-arounds.mjs';
@@ -30,9 +30,8 @@ export async function runBundled(importMeta, scriptPath, name) {
   resetHeapFlags();
   const url = new URL(scriptPath, importMeta.url);
   const require = createRequire(url);
-  // Node applies source maps only to what its own loaders have loaded. Node 21 and 22.0 lack the checksum.
-  const usesCache = !process.sourceMapsEnabled && zlib.crc32 !== undefined;
-  const runScript = usesCache ? compile(url, name) : require(fileURLToPath(url));
+  // Node applies source maps only to what its own loaders have loaded.
+  const runScript = process.sourceMapsEnabled ? require(fileURLToPath(url)) : compile(url, name);
   const programs = {};
   runScript(programs, require, importMeta, (specifier) => import(specifier));
   const exports = await programs[name]();
@@ -54,7 +53,7 @@ export const cachePathOf = (name) => join(codeCacheFolder, `${name.replaceAll('/
 
 function compile(url, name) {
   const source = readFileSync(url);
-  const key = zlib.crc32(source, zlib.crc32(describeRuntime()));
+  const key = crc32(source, crc32(describeRuntime()));
   const path = cachePathOf(name);
   const ownCache = readCache(path, key);
   const cachedData = ownCache ?? borrowCache(key);
@@ -68,7 +67,7 @@ function compile(url, name) {
 
 /**
  * Identifies this build of Node. V8's own check of the version misses the patches of Node and of distributions:
- * Node 20.20.2 accepts the bytecode of 20.20.0, and then crashes (https://github.com/nodejs/node/issues/62781).
+ * one patch release has accepted the bytecode of another, and then crashed (https://github.com/nodejs/node/issues/62781).
  */
 function describeRuntime() {
   // A distribution can patch Node without changing its version, so the result includes the size and modification time
@@ -87,7 +86,7 @@ function readCache(path, key) {
   try {
     const file = readFileSync(path);
     const bytecode = file.subarray(CHECKSUM_BYTES);
-    return file.readUInt32BE() === zlib.crc32(bytecode, key) ? bytecode : undefined;
+    return file.readUInt32BE() === crc32(bytecode, key) ? bytecode : undefined;
   } catch {
     return undefined;
   }
@@ -125,7 +124,7 @@ export function saveCodeCache() {
     isCreated = true;
     const bytecode = script.createCachedData();
     const checksum = Buffer.alloc(CHECKSUM_BYTES);
-    checksum.writeUInt32BE(zlib.crc32(bytecode, key));
+    checksum.writeUInt32BE(crc32(bytecode, key));
     writeFileSync(ownPath, Buffer.concat([checksum, bytecode]));
     renameSync(ownPath, path);
     removeAbandonedFiles();

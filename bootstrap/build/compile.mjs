@@ -120,7 +120,7 @@ function compileBatch(entryPoints) {
     outbase: '.',
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap: true,
     sourcesContent: false,
     logLevel: 'silent',

@@ -1,14 +1,13 @@
 // Kept apart, and in old syntax, so that an old Node can parse it and say what is wrong.
 import './work-arounds.mjs';
 
-const NEEDED = [20, 19];
+const NEEDED = 26;
 
 export function requireNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > NEEDED[0] || (major === NEEDED[0] && minor >= NEEDED[1])) return;
+  if (Number.parseInt(process.versions.node, 10) >= NEEDED) return;
   console.error(
-    `Tristate needs Node ${NEEDED.join('.')} or newer; this is Node ${process.versions.node} (${process.execPath}).`,
+    `Tristate needs Node ${NEEDED} or newer; this is Node ${process.versions.node} (${process.execPath}).`,
   );
-  console.error('Install it from https://nodejs.org, or with nvm:\n  nvm install --lts');
+  console.error(`Install it from https://nodejs.org, or with nvm:\n  nvm install ${NEEDED}`);
   process.exit(1);
 }

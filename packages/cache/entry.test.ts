@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   covers,
   floorAt,
@@ -21,8 +21,8 @@ const positions = fc.record({
 });
 
 describe('a position key', () => {
-  it('has the same length for every position, and can be converted back', () => {
-    fc.assert(
+  it('has the same length for every position, and can be converted back', async () => {
+    await fc.assert(
       fc.property(positions, (position) => {
         const mark = positionKeyOf(position);
         expect(mark).toHaveLength(positionKeyLength);
@@ -31,8 +31,8 @@ describe('a position key', () => {
     );
   });
 
-  it('covers another one if neither its epoch nor its LSN is lower', () => {
-    fc.assert(
+  it('covers another one if neither its epoch nor its LSN is lower', async () => {
+    await fc.assert(
       fc.property(positions, positions, (one, other) => {
         expect(covers(positionKeyOf(one), positionKeyOf(other))).toBe(
           one.epoch >= other.epoch && one.lsn >= other.lsn,
@@ -66,18 +66,18 @@ const entries: fc.Arbitrary<CacheEntry> = fc.record({
 });
 
 describe('a cache entry', () => {
-  it('is parsed to the same fields', () => {
-    fc.assert(fc.property(entries, (entry) => expect(parseEntry(formatEntry(entry))).toEqual(entry)));
+  it('is parsed to the same fields', async () => {
+    await fc.assert(fc.property(entries, (entry) => expect(parseEntry(formatEntry(entry))).toEqual(entry)));
   });
 
-  it('is not parsed from foreign text', () => {
-    fc.assert(fc.property(fc.string(), (text) => expect(parseEntry(text)).toBeUndefined()));
+  it('is not parsed from foreign text', async () => {
+    await fc.assert(fc.property(fc.string(), (text) => expect(parseEntry(text)).toBeUndefined()));
     expect(parseEntry('')).toBeUndefined();
     expect(parseEntry('{"sku":"MUG","priceMinor":990}')).toBeUndefined();
   });
 
-  it('is not parsed if a character of its header is missing', () => {
-    fc.assert(
+  it('is not parsed if a character of its header is missing', async () => {
+    await fc.assert(
       fc.property(entries, fc.integer({ min: 0, max: 96 }), (entry, length) => {
         expect(parseEntry(formatEntry(entry).slice(0, length))).toBeUndefined();
       }),

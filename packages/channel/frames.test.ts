@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChannelForTest } from './channel-for-test.js';
 import { Frames } from './frames.js';
 import type { Handler } from './handler.js';
@@ -17,7 +17,7 @@ function newFrames(maxFrameBytes: number) {
 test('messages arrive whole, however the stream is cut', async () => {
   const message = fc.string({ unit: 'grapheme-ascii', maxLength: 50 });
   await fc.assert(
-    fc.asyncProperty(fc.array(message), fc.array(fc.integer({ min: 1, max: 90 })), async (messages, cuts) => {
+    fc.property(fc.array(message), fc.array(fc.integer({ min: 1, max: 90 })), async (messages, cuts) => {
       const sender = newFrames(100).peer;
       for (const text of messages) sender.channel.write(Buffer.from(text));
       await new Promise<void>((resolve) => process.nextTick(resolve));

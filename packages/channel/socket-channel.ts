@@ -18,7 +18,7 @@ export function openSocketChannel(
   const noteSent = (): void => channel.noteSent();
   const channel = new ByteChannel(new SocketTransport(socket, noteSent), handlers, options);
   let failure: Error | undefined;
-  socket.on('data', (bytes) => channel.receive(bytes));
+  socket.on('data', (bytes: Buffer) => channel.receive(bytes));
   socket.on('error', (error) => (failure = error));
   socket.on('close', () => channel.noteClosed(failure));
   return channel;

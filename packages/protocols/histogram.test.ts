@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Histogram } from './histogram.js';
 
-test('every quantile is within 1 % of the recorded value that it stands for', () => {
+test('every quantile is within 1 % of the recorded value that it stands for', async () => {
   const latencies = fc.array(fc.integer({ min: 0, max: 60_000_000 }), { minLength: 1, maxLength: 200 });
   const shares = fc.double({ min: 0.01, max: 1, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(latencies, shares, (values, share) => {
       const histogram = new Histogram();
       for (const value of values) histogram.record(value);
@@ -36,9 +36,9 @@ test('every quantile of an empty histogram is 0', () => {
   expect(new Histogram().quantileUs(0.99)).toBe(0);
 });
 
-test('the sum of histograms equals one histogram of all values', () => {
+test('the sum of histograms equals one histogram of all values', async () => {
   const latencies = fc.array(fc.integer({ min: 0, max: 60_000_000 }), { maxLength: 100 });
-  fc.assert(
+  await fc.assert(
     fc.property(latencies, latencies, (left, right) => {
       const [one, other, all] = [new Histogram(), new Histogram(), new Histogram()];
       for (const value of left) one.record(value);

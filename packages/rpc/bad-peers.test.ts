@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyConversation, frame, sendAll } from './garbage-for-test.js';
 import { writeHello } from './hello.js';
 import { ServerForTest } from './server-for-test.js';
@@ -81,7 +81,7 @@ test.each([
 test('whatever a client sends, others are served', async () => {
   const inventory = shop.connect();
   await fc.assert(
-    fc.asyncProperty(anyConversation('key for test'), async (chunks) => {
+    fc.property(anyConversation('key for test'), async (chunks) => {
       await sendAll(shop.port, chunks);
       expect(await inventory.quote({ skus: ['tea'] }, inTime)).toMatchObject({ outcome: 'success' });
     }),

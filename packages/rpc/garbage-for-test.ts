@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { writeHello } from './hello.js';
 
 export function frame(kind: number, id: number, body: Uint8Array = Buffer.alloc(0)): Buffer {

@@ -66,22 +66,20 @@ export function addShopOptions(command: Command): Command {
 
 /** The options that name a shop in containers or in Kubernetes. */
 export function addRemoteOptions(command: Command): Command {
-  return (
-    command
-      .addOption(
-        new Option('--url <url>', 'shop that runs elsewhere, for example in containers')
-          .env('TRISTATE_URL')
-          .conflicts('state'),
-      )
-      .addOption(
-        new Option('--admin-token-file <file>', 'file with the admin token of that shop').env(
-          'TRISTATE_ADMIN_TOKEN_FILE',
-        ),
-      )
-      // The help of `tristate` itself describes it.
-      .addOption(new Option(kubeOption).hideHelp().conflicts(['state', 'url']))
-      .addOption(jsonOption())
-  );
+  return command
+    .addOption(
+      new Option('--url <url>', 'shop that runs elsewhere, for example in containers')
+        .env('TRISTATE_URL')
+        .conflicts('state'),
+    )
+    .addOption(
+      new Option('--admin-token-file <file>', 'file with the admin token of that shop').env(
+        'TRISTATE_ADMIN_TOKEN_FILE',
+      ),
+    )
+    // The help of `tristate` itself describes it.
+    .addOption(new Option(kubeOption).hideHelp().conflicts(['state', 'url']))
+    .addOption(jsonOption());
 }
 
 /** Options of a subcommand and of the command before it. The default of one does not replace the value of the other. */

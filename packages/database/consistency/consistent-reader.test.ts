@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ClusterModel, plainPositions } from './cluster-for-test.js';
 import { ClientModel, ShopModel, tokens } from './shop-for-test.js';
 
@@ -296,7 +296,7 @@ describe('the consistency levels, in any history of writes, delays and failovers
 
   it('keep their guarantees', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
         const shop = new ShopModel();
         const clients = [new Witness(), new Witness(), new Witness()];
         for (const one of steps) await perform(shop, clients, one);

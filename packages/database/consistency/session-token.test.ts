@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { plainPositions } from './cluster-for-test.js';
 import { SessionPositions } from './session-positions.js';
 import { SessionTokens, type Session } from './session-token.js';
@@ -26,8 +26,8 @@ const emptySession: Session = {
 };
 
 describe('a session token', () => {
-  it('contains its session in at most 120 characters', () => {
-    fc.assert(
+  it('contains its session in at most 120 characters', async () => {
+    await fc.assert(
       fc.property(session, (issued) => {
         const token = tokens.issue(issued);
         expect(tokens.read(token)).toEqual(issued);
@@ -36,13 +36,13 @@ describe('a session token', () => {
     );
   });
 
-  it('contains the positions in four clusters in at most 240 characters', () => {
+  it('contains the positions in four clusters in at most 240 characters', async () => {
     const gaps = fc.integer({ min: 0, max: 7 });
     const entry = fc.tuple(
       fc.integer({ min: 1, max: 2 ** 31 - 1 }),
       fc.record({ written: position, seen: position, gaps }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(session, fc.array(entry, { maxLength: 4 }), gaps, (plain, entries, otherGaps) => {
         const issued = { ...plain, positions: new SessionPositions(10, new Map(entries), otherGaps) };
         const token = tokens.issue(issued);

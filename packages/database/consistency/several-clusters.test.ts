@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Counter } from 'prom-client';
 import { ClusterModel, latestWrite } from './cluster-for-test.js';
 import { ConsistentReader } from './consistent-reader.js';
@@ -151,7 +151,7 @@ describe('a session in a shop with several clusters', () => {
       at: fc.nat(2),
       flag: fc.boolean(),
     });
-    const run = fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
+    const run = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
       const services = Object.values(newShop());
       const [written, seen] = [services.map(() => 0), services.map(() => 0)];
       const stale: string[] = [];

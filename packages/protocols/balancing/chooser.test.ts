@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChooserForTest, targetsOf } from './chooser-for-test.js';
 import { clientStrategies, type ClientStrategy } from './strategy.js';
 
@@ -90,8 +90,8 @@ describe('the strategies', () => {
     expect(chooser.choose({ ...two, nowMs: 1_001 })).toBe('b');
   });
 
-  test.each(clientStrategies)('%s chooses a usable instance if there is one', (strategy) => {
-    fc.assert(
+  test.each(clientStrategies)('%s chooses a usable instance if there is one', async (strategy) => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ weight: fc.integer({ min: 1, max: 1_000 }), usable: fc.boolean() }), {
           maxLength: 6,

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { maxSaved, RetryBudget } from './retry-budget.js';
 
-test('in an outage, at most a tenth of the requests is retried', () => {
+test('in an outage, at most a tenth of the requests is retried', async () => {
   const before = fc.integer({ min: 0, max: 5_000 });
   const outage = fc.integer({ min: 1_000, max: 20_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(before, outage, (healthy, failing) => {
       const budget = new RetryBudget();
       for (let request = 0; request < healthy; request += 1) budget.earn();

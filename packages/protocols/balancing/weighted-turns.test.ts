@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { WeightedTurns } from './weighted-turns.js';
 
 const addresses = ['a', 'b', 'c', 'd'];
@@ -13,9 +13,9 @@ test('the weights 5, 1, 1 give the same sequence as in nginx', () => {
   expect(turns(7, [5, 1, 1])).toBe('aabacaa');
 });
 
-test('a complete round contains each address as often as its weight', () => {
+test('a complete round contains each address as often as its weight', async () => {
   const weight = fc.integer({ min: 1, max: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(weight, weight, weight, weight), (weights) => {
       const sum = weights.reduce((left, right) => left + right);
       const round = turns(sum, weights);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decideRepair, decideWithoutRehearsal } from './repair-decision.js';
 
 const right = { differences: [], doubts: [], refusals: [], fallibleBranches: [], undoneBranches: [] };
@@ -51,7 +51,7 @@ test.each([
   expect(decideWithoutRehearsal({ status: 'CONFIRMED', logged: new Set(), ...facts })?.action).toBe(action);
 });
 
-test('a repair takes only a direction whose rehearsal has succeeded, and never charges after an abort', () => {
+test('a repair takes only a direction whose rehearsal has succeeded, and never charges after an abort', async () => {
   const anyRehearsal = fc.constantFrom(...Object.values(rehearsals));
   const anyFacts = fc.record({
     status: fc.constantFrom('CONFIRMED', 'REJECTED', 'lost'),
@@ -70,9 +70,5 @@ test('a repair takes only a direction whose rehearsal has succeeded, and never c
       ? !isUndoing
       : complete === possible && !facts.logged.has('abort') && !isUndoing;
   };
-  const { counterexample } = fc.check(fc.property(anyFacts, anyRehearsal, anyRehearsal, isSafe), {
-    seed: 1,
-    numRuns: 3_000,
-  });
-  expect(counterexample).toBeNull();
+  await fc.assert(fc.property(anyFacts, anyRehearsal, anyRehearsal, isSafe), { seed: 1, numRuns: 3_000 });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ruledOut, type GuaranteedLevel } from './guarantees.js';
 import { type Operation, judge, read, write } from './history-for-test.js';
@@ -78,25 +78,25 @@ function history(drawn: readonly Draw[], level: Level): Operation[] {
   return operations;
 }
 
-test('a linearizable history has no anomaly', () => {
-  fc.assert(
+test('a linearizable history has no anomaly', async () => {
+  await fc.assert(
     fc.property(draws, (drawn) => {
       expect(judge(history(drawn, 'strong')).readsWithAnyOf(ruledOut.strong)).toBe(0);
     }),
   );
 });
 
-test('reads from replicas that have reached the session token keep all session guarantees', () => {
-  fc.assert(
+test('reads from replicas that have reached the session token keep all session guarantees', async () => {
+  await fc.assert(
     fc.property(draws, (drawn) => {
       expect(judge(history(drawn, 'causal')).readsWithAnyOf(ruledOut.causal)).toBe(0);
     }),
   );
 });
 
-test('reads from any replica return only written versions, and some are stale', () => {
+test('reads from any replica return only written versions, and some are stale', async () => {
   let stale = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(draws, (drawn) => {
       const checker = judge(history(drawn, 'eventual'));
       expect(checker.readsWithAnyOf(ruledOut.eventual)).toBe(0);
@@ -106,8 +106,8 @@ test('reads from any replica return only written versions, and some are stale', 
   expect(stale).toBeGreaterThan(0);
 });
 
-test('a single stale read in a linearizable history is the only finding', () => {
-  fc.assert(
+test('a single stale read in a linearizable history is the only finding', async () => {
+  await fc.assert(
     fc.property(draws, fc.nat(), (drawn, choice) => {
       const clean = history(drawn, 'strong');
       const acknowledged = (key: string, before: number): number =>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { choosePrimary, type ChoiceInput } from './choose-primary.js';
 import { compareProgress, noSending, timings, type Memory, type Seen } from './cluster.js';
 
@@ -58,8 +58,8 @@ const replicas = fc.uniqueArray(
 );
 
 describe('choosePrimary', () => {
-  test('chooses the most advanced replica that responded after the lease expired', () => {
-    fc.assert(
+  test('chooses the most advanced replica that responded after the lease expired', async () => {
+    await fc.assert(
       fc.property(replicas, (told) => {
         const seen = told.map(({ name, ...rest }) => seenOf(name, rest));
         const nowMs = overAtMs + timings.completeMs + timings.freshMs;
@@ -77,8 +77,8 @@ describe('choosePrimary', () => {
     );
   });
 
-  test('chooses no server before the lease has expired', () => {
-    fc.assert(
+  test('chooses no server before the lease has expired', async () => {
+    await fc.assert(
       fc.property(replicas, fc.integer({ min: 1, max: 5_000 }), (told, earlierMs) => {
         const seen = told.map(({ name, ...rest }) => seenOf(name, rest));
         expect(choose(seen, { nowMs: overAtMs - earlierMs })).toMatch(/^nobody: the lease/);
@@ -86,9 +86,9 @@ describe('choosePrimary', () => {
     );
   });
 
-  test('waits for the complete log of every synchronous replica', () => {
+  test('waits for the complete log of every synchronous replica', async () => {
     const synchronous: Memory = { ...memory, synchronous: 'flush', synchronousReplicas: ['b', 'c'] };
-    fc.assert(
+    await fc.assert(
       fc.property(replicas, (told) => {
         const seen = told.map(({ name, ...rest }) => seenOf(name, rest));
         const nowMs = overAtMs + 600;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defaultMembership } from './defaults.js';
 import { PeriodicDetector } from './periodic.js';
 import { PhiAccrualDetector, suspicion } from './phi-accrual.js';
@@ -42,8 +42,8 @@ describe('the suspicion φ', () => {
     expect(suspicion(z)).toBeCloseTo(-Math.log10(probability), 4);
   });
 
-  test('never decreases during a silence', () => {
-    fc.assert(
+  test('never decreases during a silence', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.double({ min: 1, max: 2_000, noNaN: true }), { maxLength: 300 }),
         fc.array(fc.double({ min: 0, max: 1e7, noNaN: true }), { minLength: 2, maxLength: 20 }),

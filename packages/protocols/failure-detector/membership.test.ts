@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defaultMembership } from './defaults.js';
 import type { Heartbeat, MemberState } from './member.js';
 import { Membership, type MembershipEffect, type MembershipOptions, type ProbeAnswer } from './membership.js';
@@ -259,7 +259,7 @@ describe('membership', () => {
     expect(watched.stateOf('order-1')).toBe('dead');
   });
 
-  test('evicts a member only after a refused probe or several silent ones, for any sequence of events', () => {
+  test('evicts a member only after a refused probe or several silent ones, for any sequence of events', async () => {
     const event = fc.oneof(
       fc.constant('beat' as const),
       fc.constant('lost' as const),
@@ -267,7 +267,7 @@ describe('membership', () => {
       fc.constant('silent' as const),
       fc.nat({ max: 3_000 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 200 }), (events) => {
         const membership = new Membership(defaultMembership, 0);
         const heartbeat = heartbeatOf('order-1', 1);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { memberStates } from './member.js';
 import { slowStartShare } from './slow-start.js';
 import { usableMembers, type Usable } from './usable-members.js';
@@ -28,9 +28,9 @@ describe('usable members', () => {
     ['exclude dead ones up to half of those that stay', [leaving, dead, alive], [alive]],
   ])('%s', (_, members, usable) => expect(usableMembers(members, 0.5)).toEqual(usable));
 
-  test('are never empty, and at least the minimal share of the members that stay', () => {
+  test('are never empty, and at least the minimal share of the members that stay', async () => {
     const anyMember = fc.record({ state: fc.constantFrom(...memberStates), draining: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(anyMember, { minLength: 1 }),
         fc.double({ min: 0, max: 1, noNaN: true }),

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 const otlpProtocols = ['http/protobuf', 'http/json', 'grpc'] as const;
 
-/** Where the spans of a process go. The SDK reads the other OTEL_* variables itself. */
+/** Where the spans of a process go. spans/sdk-tracer.ts and the exporters read the other OTEL_* variables. */
 export interface TracingConfig {
   /** Complete address; over HTTP, with the path. */
   readonly url: string;

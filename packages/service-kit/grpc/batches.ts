@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events';
 import type { OpenedStream } from '../calls/service-clients.js';
 import type { ServedStream } from '../calls/service-server.js';
 import { batching } from '../config/batching.js';
@@ -72,9 +73,11 @@ export function serveInBatches<Request, Reply>(
   return batched as unknown as ServedStream<Request, Reply>;
 }
 
+type Listener = Parameters<EventEmitter['on']>[1];
+
 function listening<Received>(stream: {
-  on(event: string, listener: (...args: never[]) => void): unknown;
-}): (event: string, listener: (...args: never[]) => void) => void {
+  on(event: string, listener: Listener): unknown;
+}): (event: string, listener: Listener) => void {
   return (event, listener) => {
     const deliver = listener as Deliver<Received>;
     if (event !== 'data') stream.on(event, listener);

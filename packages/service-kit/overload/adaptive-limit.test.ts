@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AdaptiveLimit } from './adaptive-limit.js';
 
 const options = { max: 64, min: 8, targetMs: 500 };
@@ -78,11 +78,11 @@ describe('an adaptive limit', () => {
     expect(limit.limit).toBe(options.max);
   });
 
-  it('stays between its minimum and its maximum', () => {
+  it('stays between its minimum and its maximum', async () => {
     const times = fc.array(fc.record({ gap: fc.nat(5_000), took: fc.nat(20_000), under: fc.nat(200) }), {
       maxLength: 300,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(times, (all) => {
         const limit = new AdaptiveLimit(options);
         let nowMs = 0;

@@ -13,13 +13,15 @@ import { OTLPTraceExporter as ProtobufExporter } from '@opentelemetry/exporter-t
 import {
   defaultResource,
   detectResources,
-  envDetector,
+  resourceAttributesEnvDetector,
   resourceFromAttributes,
+  serviceNameEnvDetector,
 } from '@opentelemetry/resources';
-import { BasicTracerProvider, BatchSpanProcessor, RandomIdGenerator } from '@opentelemetry/sdk-trace-base';
+import { BatchSpanProcessor, RandomIdGenerator, TracerProvider } from '@opentelemetry/sdk-trace';
 import type { ProcessConfig } from '../config/process-config.js';
 import type { TracingConfig } from '../config/tracing-config.js';
 import type { Logger } from '../logging/logger.js';
+import { samplerOf } from './sampler.js';
 import { SdkSpan } from './sdk-span.js';
 import type { Tracer } from './tracer.js';
 import { TransactionSpans } from './transaction-spans.js';
@@ -27,7 +29,9 @@ import { TransactionSpans } from './transaction-spans.js';
 const exporters = { 'http/protobuf': ProtobufExporter, 'http/json': JsonExporter, grpc: GrpcExporter };
 
 const maxQueuedSpans = 4_096;
+const maxBatchSpans = 512;
 const sendEveryMs = 1_000;
+const exportTimeoutMs = 30_000;
 /** Time for the last spans of a process that stops. A silent collector must not hold up a rollout. */
 const maxCloseMs = 2_000;
 
@@ -46,16 +50,25 @@ export function startSdkTracer(
   });
   // The SDK asks for a trace id while it starts a span without a parent, and passes no argument.
   let startingFor = '';
-  const provider = new BasicTracerProvider({
+  const randomIds = new RandomIdGenerator();
+  const provider = new TracerProvider({
     resource: defaultResource()
       .merge(identity)
-      .merge(detectResources({ detectors: [envDetector] })),
+      .merge(detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] })),
+    sampler: samplerOf(
+      getStringFromEnv('OTEL_TRACES_SAMPLER'),
+      getNumberFromEnv('OTEL_TRACES_SAMPLER_ARG'),
+      (message) => diag.warn(message),
+    ),
     idGenerator: {
       generateTraceId: () => traceIdOf(startingFor),
-      generateSpanId: new RandomIdGenerator().generateSpanId,
+      generateSpanId: () => randomIds.generateSpanId(),
     },
     spanProcessors: [
-      new BatchSpanProcessor(new exporters[protocol]({ url }), {
+      new BatchSpanProcessor({
+        exporter: new exporters[protocol]({ url }),
+        maxExportBatchSize: getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE') ?? maxBatchSpans,
+        exportTimeoutMillis: getNumberFromEnv('OTEL_BSP_EXPORT_TIMEOUT') ?? exportTimeoutMs,
         maxQueueSize: getNumberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE') ?? maxQueuedSpans,
         scheduledDelayMillis: getNumberFromEnv('OTEL_BSP_SCHEDULE_DELAY') ?? sendEveryMs,
       }),

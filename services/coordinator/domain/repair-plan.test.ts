@@ -1,6 +1,6 @@
 // The real decision and the real coordinator repair an order in memory, whose branches can fail after their rehearsal.
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decideRepair } from '#protocols/commit/repair-decision.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { Repairs } from './repair.js';
@@ -99,6 +99,6 @@ test('a repair keeps each invariant that held, changes nothing unless it says so
     expect(agreeing()).not.toContain(false);
   };
   const anyBranches = fc.array(anyBranch, { minLength: 1, maxLength: 4 });
-  await fc.assert(fc.asyncProperty(anyBranches, fc.boolean(), property), { seed: 1, numRuns: 2_000 });
+  await fc.assert(fc.property(anyBranches, fc.boolean(), property), { seed: 1, numRuns: 2_000 });
   expect(results).toEqual(new Set(['committed', 'not-begun', 'nothing', 'refuse', 'stopped', 'undone']));
 });

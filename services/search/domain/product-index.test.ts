@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fold, ProductIndex, type Searched } from './product-index.js';
 
 const page = (query: string, number = 1, pageSize = 100) => ({ query, page: number, pageSize });
@@ -75,12 +75,12 @@ describe('the product index', () => {
     .array(fc.constantFrom('a', 'b', 'A', 'B', '-', '.', '_', '1'), { minLength: 1, maxLength: 8 })
     .map((letters) => letters.join(''));
 
-  it('finds the same products as a complete scan, for any query and order of additions', () => {
+  it('finds the same products as a complete scan, for any query and order of additions', async () => {
     const products = fc.uniqueArray(fc.record({ sku, name: joined(1, 12) }), {
       selector: (product) => product.sku,
       maxLength: 30,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         products,
         joined(0, 6),

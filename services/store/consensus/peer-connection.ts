@@ -42,7 +42,7 @@ export class PeerConnection {
       return this.client.deliver(metadata());
     };
     const client = { close: () => this.client.close() };
-    this.channel = new StreamChannel(
+    this.channel = new StreamChannel<Envelope, Envelope>(
       { address: addresses.join(' or '), client, open, receive: rejected },
       logger,
     );

@@ -59,7 +59,7 @@ export function pullOfficialImages(): boolean {
   ]).trim();
   for (const image of [
     `kindest/node:${version}`,
-    'node:24-bookworm-slim',
+    'node:26-bookworm-slim',
     'postgres:18',
     'redis:8',
     'nginx:1.30',

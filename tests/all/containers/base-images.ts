@@ -6,20 +6,21 @@ import { installPackages, run, works } from './run.js';
 /** Official images have the program as their entry point, so the compose file contains only its arguments. */
 const withEntryPoint = 'prom/prometheus:v3.5.0';
 /** The images that Dockerfile and docker-compose.yml name. */
-const images = ['node:24-bookworm-slim', 'postgres:18', 'redis:8', 'nginx:1.30', withEntryPoint] as const;
+const images = ['node:26-bookworm-slim', 'postgres:18', 'redis:8', 'nginx:1.30', withEntryPoint] as const;
 
 const standIn = 'tristate-stand-in';
 
 const pullTimeoutMs = 120_000;
 const makeTimeoutMs = 900_000;
 
-/** The Debian release that has all of the versions: Node 24, PostgreSQL 18, Redis 8, nginx 1.30, Prometheus 3.5, Compose 2. */
+/** The Debian release that has all of the versions: PostgreSQL 18, Redis 8, nginx 1.30, Prometheus 3.5, Compose 2. */
 const release = 'forky';
 const packages = [
   'postgresql-18',
   'nginx-light',
   'redis-server',
-  'nodejs',
+  // For the Node that runs the test, which is copied into the image.
+  'libatomic1',
   'ca-certificates',
   'prometheus',
   'docker-compose',
@@ -81,6 +82,7 @@ function systemAsTar(): string {
     'install -d -o 65534 -g 65534 "$1"/prometheus',
     `mkdir -p ${debianPlugins}`,
     `mv "$1"/usr/libexec/docker/cli-plugins/* ${debianPlugins}`,
+    `cp "${process.execPath}" "$1"/usr/local/bin/node`,
     'mkdir -p "$1"/usr/lib/node_modules',
     'cp -a "$(npm root --global)/npm" "$1"/usr/lib/node_modules/',
     'ln -sf ../lib/node_modules/npm/bin/npm-cli.js "$1"/usr/bin/npm',

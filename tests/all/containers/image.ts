@@ -68,6 +68,6 @@ export function buildFromOutput(
 export function requireSmall({ environment }: Engine, image: string): void {
   const size = (name: string): number =>
     Number(run('docker', ['image', 'inspect', '--format', '{{.Size}}', name], environment)) / 1e6;
-  const own = Math.round(size(image) - size('node:24-bookworm-slim'));
+  const own = Math.round(size(image) - size('node:26-bookworm-slim'));
   if (own > maxOwnMegabytes) throw new Error(`it adds ${own} MB to its base, above ${maxOwnMegabytes} MB`);
 }

@@ -45,7 +45,7 @@ describe('the repository is tidy', () => {
     expectNone(loadFindings(sources, 'tools/cli/main.ts', '@grpc/grpc-js')));
   it('starts the command line tool without foreign code', () =>
     expectNone(loadFindings(sources, 'tools/cli/main.ts', 'koffi')));
-  it.each(['core', 'sdk-trace-base'])('starts a service without @opentelemetry/%s', (name) =>
+  it.each(['core', 'sdk-trace'])('starts a service without @opentelemetry/%s', (name) =>
     expectNone(loadFindings(sources, 'services/monolith/main.ts', `@opentelemetry/${name}`)),
   );
   it('names files for their concepts, in kebab-case', () => expectNone(nameFindings(sources)));

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { conninfoValue, pgpassField } from '#database/postgres/quote.js';
 import { listPostgres } from '#bootstrap/install/find-postgres.mjs';
@@ -19,7 +19,10 @@ jest.setTimeout(60_000);
 const signs = Array.from('a \'"\\:$#=*');
 const passwords = [
   signs.join(''),
-  ...fc.sample(fc.string({ unit: fc.constantFrom(...signs), minLength: 1 }), { seed: 1, numRuns: 10 }),
+  ...(await fc.sample(fc.string({ unit: fc.constantFrom(...signs), minLength: 1 }), {
+    seed: 1,
+    numRuns: 10,
+  })),
 ];
 const postgres = newPostgresForTest();
 afterAll(() => postgres.remove());

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ApiRequests, type ApiDocument, type ApiRequest } from './api-requests.js';
 import { placeOrder } from './place-order.js';
 import { rawCall } from './raw-call.js';
@@ -68,7 +68,7 @@ export function describeAnyText(shop: () => TestShop): void {
         const token = route.startsWith('/control') ? adminToken : customer.token;
         for (const text of [
           ...AWKWARD_TEXTS,
-          ...fc.sample(anyText, { seed: SEED + index, numRuns: RANDOM_TEXTS }),
+          ...(await fc.sample(anyText, { seed: SEED + index, numRuns: RANDOM_TEXTS })),
         ]) {
           const { status } = await rawCall(url, { method, ...encode(route, fill(text), token) });
           if (status < 300) accepted.add(label);

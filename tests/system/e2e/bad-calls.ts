@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyConversation, sendAll } from '#rpc/garbage-for-test.js';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
@@ -26,7 +26,7 @@ export function describeBadCalls(shop: () => TestShop): void {
       const pid = await shop().pidOf(name);
       const port = await portOf(name);
       const before = memoryMiB(pid);
-      for (const chunks of fc.sample(anyConversation('guessed'), { numRuns: conversations, seed: 1 }))
+      for (const chunks of await fc.sample(anyConversation('guessed'), { numRuns: conversations, seed: 1 }))
         await sendAll(port, chunks);
       // 4 MiB each, of which nearly all arrive.
       const long = [Buffer.from([0, 0x3f, 0xff, 0xff]), Buffer.alloc(4_000_000)];

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { beforeAll, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
 import { itIf } from '../../support/run/it-if.js';
@@ -129,7 +129,7 @@ export function describeCustomers(shop: () => Shop, hasCoordinator: boolean): vo
   );
 
   it(`keeps the invariants under every public field at its limits (seed ${seed})`, async () => {
-    const requests = fc.sample(publicRequests(customers.map(({ accountId }) => accountId)), {
+    const requests = await fc.sample(publicRequests(customers.map(({ accountId }) => accountId)), {
       seed,
       numRuns: requestCount,
     });

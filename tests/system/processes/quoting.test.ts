@@ -1,7 +1,7 @@
 // Each function that quotes text is checked against the program that reads its result.
 import { execFileSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { maskAddresses, printable } from '#bootstrap/shared/safe-output.mjs';
 import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { newTable } from '#input/table.js';
@@ -15,14 +15,14 @@ const signs = fc.constantFrom(
 const text = fc.string({ unit: signs, maxLength: 8 });
 const seeded = { seed: 1, numRuns: 300 };
 
-it('gives a shell each word unchanged', () => {
-  const words = fc.sample(text, seeded);
+it('gives a shell each word unchanged', async () => {
+  const words = await fc.sample(text, seeded);
   const printed = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${words.map(shellWord).join(' ')}`]);
   expect(printed.toString().split('\0').slice(0, -1)).toEqual(words);
 });
 
-it('gives a terminal no control character, and keeps the meaning of JSON', () => {
-  fc.assert(
+it('gives a terminal no control character, and keeps the meaning of JSON', async () => {
+  await fc.assert(
     fc.property(text, fc.boolean(), (value, isTerminal) => {
       expect(printable(`name: ${value}`, isTerminal).replace(/\r?\n|\t/g, '')).not.toMatch(/[\p{Cc}\u202e]/u);
       expect(JSON.parse(printable(JSON.stringify(value), isTerminal))).toBe(value);
@@ -48,8 +48,8 @@ it.each([
   expect(maskAddresses(address)).toBe(masked);
 });
 
-it('stores any key in a table', () => {
-  fc.assert(
+it('stores any key in a table', async () => {
+  await fc.assert(
     fc.property(text, (key) => {
       expect(newTable()[key]).toBeUndefined();
       expect(Object.entries(newTable([[key, 1]]))).toEqual([[key, 1]]);

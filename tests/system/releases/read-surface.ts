@@ -146,13 +146,11 @@ async function metricsOf(root: string): Promise<string[]> {
     service: 'order',
     process: 'order',
   });
-  return (
-    (registry.getMetricsAsArray() as { name: string; labelNames?: string[] }[])
-      // These depend on the operating system.
-      .filter(({ name }) => !name.startsWith('process_'))
-      .flatMap(({ name, labelNames = [] }) => [
-        `metric ${name}`,
-        ...labelNames.map((label) => `metric ${name} ${label}`),
-      ])
-  );
+  return (registry.getMetricsAsArray() as { name: string; labelNames?: string[] }[])
+    // These depend on the operating system.
+    .filter(({ name }) => !name.startsWith('process_'))
+    .flatMap(({ name, labelNames = [] }) => [
+      `metric ${name}`,
+      ...labelNames.map((label) => `metric ${name} ${label}`),
+    ]);
 }

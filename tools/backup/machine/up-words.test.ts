@@ -1,17 +1,17 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { describeShape, joinUpWords, readUpWords, withoutPlace, withUpWords } from './up-words.js';
 
 const recorded = { 'data/evolve.json': JSON.stringify({ data: [{ upOptions: '--stage 10' }] }) };
 const words = (text) => text.split(' ');
 
-it('reads any words back as they were recorded', () => {
+it('reads any words back as they were recorded', async () => {
   const word = fc.oneof(
     fc.string({ unit: 'grapheme' }),
     fc.constantFrom("it's", '$(true)', 'a\nb', "\\'", '\\'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word), (all) => {
       expect(readUpWords(withUpWords(recorded, all))).toEqual(all);
     }),

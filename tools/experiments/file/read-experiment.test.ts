@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { Ajv } from 'ajv';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse, stringify } from 'yaml';
 import { Cleanup } from '#shop-access/cleanup.js';
 import { repositoryRoot } from '#launcher/repository.js';
@@ -287,7 +287,7 @@ describe('an invalid file is refused with its line', () => {
         : [];
     const paths = pathsOf(parse(example));
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 2 }), async (path, value) => {
+      fc.property(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 2 }), async (path, value) => {
         const file = parse(example);
         path.slice(0, -1).reduce((inner, key) => inner[key], file)[path.at(-1) ?? ''] = value;
         const error = await check(stringify(file)).then(

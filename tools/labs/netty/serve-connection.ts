@@ -8,7 +8,7 @@ export function serveConnection(
 ): void {
   socket.on('error', () => socket.destroy());
   // The client sends a message only after the reply to the last one, so each chunk is a message.
-  socket.on('data', (message) => {
+  socket.on('data', (message: Buffer) => {
     const working = work(message);
     if (working === undefined) socket.write(message);
     else void working.then(() => socket.write(message));

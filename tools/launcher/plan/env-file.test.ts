@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readEnvValue } from './env-file.js';
 
 const read = (text: string) => readEnvValue('.env', text, 'KEY');
@@ -48,9 +48,9 @@ it('names both lines of a repeated variable', () => {
   expect(() => read('KEY=a\n\nKEY=b')).toThrow('.env:3: KEY is already set in line 1');
 });
 
-it('gives any value as kubectl does, or names its line', () => {
+it('gives any value as kubectl does, or names its line', async () => {
   const value = fc.string({ unit: fc.constantFrom(...Array.from('ab #"\'`$=\\n\té')) });
-  fc.assert(
+  await fc.assert(
     fc.property(value, (written) => {
       let result: string | undefined;
       try {

@@ -37,7 +37,14 @@ export function parseRequest(typed: string): ParsedRequest | Problem | undefined
   if (line.length > maxLineLength) return { problem: `it has more than ${maxLineLength} characters` };
   if (errorLogged.test(line)) return { problem: "it is a line of nginx's error log. Use the access log" };
   const [, method, target, status] =
-    logged.exec(line) ?? listed.exec(line.replace(/\s#.*/, '').trim().replace(/^"(.*)"$/, '$1')) ?? [];
+    logged.exec(line) ??
+    listed.exec(
+      line
+        .replace(/\s#.*/, '')
+        .trim()
+        .replace(/^"(.*)"$/, '$1'),
+    ) ??
+    [];
   return target === undefined ? noRequest : toRequest(method ?? 'GET', target, status);
 }
 

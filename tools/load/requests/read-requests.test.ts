@@ -44,7 +44,9 @@ test.each([
 });
 
 test('reads a list of paths', async () => {
-  const { requests } = await read('# mugs\n/a  # blue\n\n  /b c \nHEAD /d\n"/e?f=1,2"\nhttps://shop.test/g#top');
+  const { requests } = await read(
+    '# mugs\n/a  # blue\n\n  /b c \nHEAD /d\n"/e?f=1,2"\nhttps://shop.test/g#top',
+  );
   expect(requests.map(({ method, path }) => `${method} ${path}`)).toEqual([
     'GET /a',
     'GET /b%20c',

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ArrivalSchedule } from './arrival-schedule.js';
 import { maxRateOf, segmentsOf, type RateShape } from './rate-shape.js';
 
@@ -25,8 +25,8 @@ const countBetween = (times: readonly number[], fromMs: number, toMs: number): n
   times.filter((time) => time >= fromMs && time < toMs).length;
 
 describe('every shape', () => {
-  test('has its requests in order during the run, and their number is the integral of the rate', () => {
-    fc.assert(
+  test('has its requests in order during the run, and their number is the integral of the rate', async () => {
+    await fc.assert(
       fc.property(shapes, fc.integer({ min: 500, max: 4_000 }), (shape, durationMs) => {
         const times = dueTimes(shape, durationMs);
         const area = segmentsOf(shape, durationMs).reduce(
@@ -43,8 +43,8 @@ describe('every shape', () => {
     );
   });
 
-  test('gives the same times in any order of the numbers', () => {
-    fc.assert(
+  test('gives the same times in any order of the numbers', async () => {
+    await fc.assert(
       fc.property(shapes, (shape) => {
         const times = dueTimes(shape, 1_000);
         const schedule = new ArrivalSchedule(segmentsOf(shape, 1_000));

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ResponseReader, type ResponseHead } from './response-reader.js';
 
 const response = (status: number, body: string, more = ''): Buffer =>
@@ -7,9 +7,9 @@ const response = (status: number, body: string, more = ''): Buffer =>
     `HTTP/1.1 ${status} X\r\nServer: nginx\r\nContent-Length: ${Buffer.byteLength(body)}\r\n${more}\r\n${body}`,
   );
 
-test('a response is parsed for any division into packets', () => {
+test('a response is parsed for any division into packets', async () => {
   const bytes = response(409, '{"title":"Übergröße","detail":"\r\n\r\n"}', 'X-Served-By: order-2\r\n');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.integer({ min: 1, max: bytes.length - 1 }), { maxLength: 5 }), (places) => {
       const reader = new ResponseReader();
       const cuts = [0, ...places.sort((left, right) => left - right), bytes.length];
@@ -45,11 +45,11 @@ test('an invalid response causes an error', () => {
   ).toThrow(/Invalid size of a chunk/);
 });
 
-test('a chunked response is parsed for any division into packets', () => {
+test('a chunked response is parsed for any division into packets', async () => {
   const bytes = Buffer.from(
     'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4;a=b\r\n\r\n0\r\r\nA\r\n0123456789\r\n0\r\nX-Sum: 1\r\n\r\n',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.integer({ min: 1, max: bytes.length - 1 }), { maxLength: 5 }), (places) => {
       const reader = new ResponseReader();
       const cuts = [0, ...places.sort((left, right) => left - right), bytes.length];

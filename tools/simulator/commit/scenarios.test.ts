@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Action } from '../group/action.js';
 import { commitScenarios, observeCommit, runCommit, simulatedProtocols } from './scenarios.js';
 
@@ -47,7 +47,7 @@ const undone = /^(aborted|cancelled)$/;
 // 3PC can diverge when a participant is silent.
 test.each(['2pc', 'tcc', 'saga'] as const)(
   'with %s, all services and the customer agree after any losses and crashes',
-  (protocol) => {
+  async (protocol) => {
     const property = fc.property(fc.array(anyAction, { maxLength: 8 }), (faults) => {
       const starts = names.map((member): Action => ({ atMs: 10_000, verb: 'start', member }));
       const actions = [...faults, ...starts];
@@ -58,6 +58,6 @@ test.each(['2pc', 'tcc', 'saga'] as const)(
       });
       expect(new Set(ends).size).toBe(1);
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   },
 );

@@ -19,7 +19,8 @@ declare -rA recipes=(
   # The other parts become stand-in images. The node is bookworm, whose systemd still runs on cgroup v1.
   [node]='bookworm systemd systemd-sysv dbus iptables iproute2 conntrack runc procps jq nodejs
     openssh-server sudo curl openssl ca-certificates'
-  [nodejs]='forky nodejs'
+  # Gets the Node that runs the test, which needs this library.
+  [nodejs]='bookworm libatomic1'
   [servers]='forky postgresql-18 nginx-light redis-server'
 )
 

@@ -6,6 +6,7 @@ ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/lib/p
 RUN usermod --non-unique --uid 999 postgres && chown 999:999 /var/lib/postgresql
 
 FROM cluster-test/debian-nodejs AS nodejs
+COPY nodejs /usr/local/bin/node
 COPY npm /usr/lib/node_modules/npm
 RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/bin/npm && useradd --uid 1000 --create-home node
 

@@ -1,13 +1,13 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { localPath } from './local-path.js';
 
-it('keeps every address on this site', () => {
+it('keeps every address on this site', async () => {
   const site = 'http://localhost:8081';
   const address = fc.string({
     unit: fc.constantFrom('/', '\\', '.', '\t', 'example.invalid', 'x:', 'https:', '%2e'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(address, (typed) => {
       fc.pre(URL.canParse(typed, site));
       expect(new URL(localPath(new URL(typed, site).pathname), site).origin).toBe(site);

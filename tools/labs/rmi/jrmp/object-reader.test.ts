@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteSource, type Reading } from './byte-source.js';
 import { ProtocolError } from './errors.js';
 import type { JavaValue } from './java-values.js';
@@ -71,7 +71,7 @@ test('a message that ends early never has a value', () => {
   expect(ends.filter((end) => end !== true)).toEqual([]);
 });
 
-test('a changed message has a value that can be printed, or a clear error', () => {
+test('a changed message has a value that can be printed, or a clear error', async () => {
   const message = fc.constantFrom(fromJavaClient.sayHelloToSubclass, fromJavaClient.dirty.subarray(15));
   const changes = fc.array(fc.tuple(fc.nat(2_000), fc.nat(255)), { minLength: 1, maxLength: 6 });
   const property = fc.property(message, changes, (original, changed) => {
@@ -83,7 +83,7 @@ test('a changed message has a value that can be printed, or a clear error', () =
       if (!(error instanceof ProtocolError || error instanceof EndOfMessage)) throw error;
     }
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
 test('the exception of a Java server has its class and message', () => {

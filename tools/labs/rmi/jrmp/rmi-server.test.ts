@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { waitUntil } from '../../../../tests/system/e2e/wait-until.js';
 import { toPlain } from './plain-value.js';
 import { fromJavaClient } from './recorded-messages-for-test.js';
@@ -149,7 +149,7 @@ test('whatever a client sends, others are served', async () => {
   const { greeting, lookup, dirty, sayHelloToSubclass } = fromJavaClient;
   const stream = Buffer.concat([greeting, lookup, dirty.subarray(15), sayHelloToSubclass]);
   const changes = fc.array(fc.tuple(fc.nat(stream.length - 1), fc.nat(255)), { maxLength: 6 });
-  const property = fc.asyncProperty(changes, fc.nat(stream.length), async (changed, length) => {
+  const property = fc.property(changes, fc.nat(stream.length), async (changed, length) => {
     const bytes = Buffer.from(stream);
     for (const [at, byte] of changed) bytes[at] = byte;
     const socket = await send(server, bytes.subarray(0, length));

@@ -24,7 +24,7 @@ export class EchoConnection {
 
   constructor(port: number) {
     this.socket = connect({ port, host: '127.0.0.1', noDelay: true });
-    this.socket.on('data', (bytes) => this.compare(bytes));
+    this.socket.on('data', (bytes: Buffer) => this.compare(bytes));
     this.connected = new Promise((resolve) => {
       this.socket.once('connect', resolve).once('close', resolve);
     });

@@ -17,7 +17,9 @@ interface OtlpSpan {
 interface OtlpRequest {
   resourceSpans: {
     resource: { attributes: OtlpAttributes };
-    scopeSpans: { spans: (OtlpSpan & { attributes: OtlpAttributes })[] }[];
+    scopeSpans: {
+      spans: (Omit<OtlpSpan, 'status'> & { status?: { code?: number }; attributes?: OtlpAttributes })[];
+    }[];
   }[];
 }
 
@@ -61,6 +63,11 @@ function spansOf({ resourceSpans }: OtlpRequest): CollectedSpan[] {
   return resourceSpans.flatMap(({ resource, scopeSpans }) =>
     scopeSpans
       .flatMap(({ spans }) => spans)
-      .map((span) => ({ ...span, attributes: plain([...resource.attributes, ...span.attributes]) })),
+      .map((span) => ({
+        ...span,
+        // JSON may leave out a default value.
+        status: { code: 0, ...span.status },
+        attributes: plain([...resource.attributes, ...(span.attributes ?? [])]),
+      })),
   );
 }

@@ -15,16 +15,13 @@ jobs:
           test "v$(jq -r .version package.json)" = "$GITHUB_REF_NAME"
           test "v$(yq .version charts/tristate/Chart.yaml)" = "$GITHUB_REF_NAME"
 
-  test:
-    needs: version
-    uses: ./.github/workflows/test.yml
-
-  test-all:
+  gate:
     needs: version
     uses: ./.github/workflows/test-all.yml
+    with: { command: 'test:all' }
 
   image:
-    needs: [test, test-all]
+    needs: gate
     strategy:
       matrix:
         include:
@@ -44,14 +41,14 @@ jobs:
           docker push "$image"
 
   publish:
-    needs: image
+    needs: [gate, image]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions: { contents: write, packages: write, id-token: write }
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
         with: { version: v4.1.4 }
       - name: Join both architectures under one tag
@@ -62,6 +59,9 @@ jobs:
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
           digest=$(docker buildx imagetools inspect "$image" --format '{{json .Manifest}}' | jq -r .digest)
           echo "IMAGE=$image@$digest" >>"$GITHUB_ENV"
+      - name: Store the results of the gate, which `npm run release` demands
+        env: { RESULTS: '${{ needs.gate.outputs.results }}' }
+        run: mkdir .test-results && base64 --decode <<<"$RESULTS" >.test-results/results.jsonl
       - run: npm run release -- --image "$IMAGE"
       - name: Pack, with the repository that npm's trusted publishing compares
         run: |

@@ -23,7 +23,7 @@ type Requests = Pick<LoadPlan, 'host' | 'port' | 'kinds' | 'sharesAddress'>;
 /** The load tester's open loop, in the console's own process, so that a new rate applies at once. */
 export class LoadSender {
   private run: LoadRun | undefined;
-  private ended = { latencies: noLatencies(), failed: 0, repeated: 0 };
+  private ended = { latencies: noLatencies(), failed: 0 };
 
   private constructor(
     public load: LiveLoad,
@@ -54,7 +54,6 @@ export class LoadSender {
         answered: ({ dueMs }, head, _, doneMs) => {
           if (!isServed(classify(head))) return lost();
           recordLatency(this.ended.latencies, doneMs - dueMs);
-          if (head.servedBy === 'front-door') this.ended.repeated += 1;
         },
         lost,
       },
@@ -62,11 +61,11 @@ export class LoadSender {
   }
 
   /** Returns the requests that have ended since the previous call. */
-  take(): Pick<Tally, 'latencies' | 'failed' | 'repeated'> {
+  take(): Pick<Tally, 'latencies' | 'failed'> {
     // The recorder keeps histograms for each second until they are taken.
     this.run?.recorder.takeReports();
     const { ended } = this;
-    this.ended = { latencies: noLatencies(), failed: 0, repeated: 0 };
+    this.ended = { latencies: noLatencies(), failed: 0 };
     return ended;
   }
 

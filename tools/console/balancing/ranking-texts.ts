@@ -14,8 +14,6 @@ const en = {
     `Cannot tell: the load does not reach ${faulty}. Slow an instance that gets traffic.`,
   luck: (names: string) => `${names} cannot see load: the low share was luck.`,
   noise: (names: string) => `Cannot tell: the differences may be noise. Measure ${names} for longer.`,
-  repeated:
-    'Cannot tell: the shop was overloaded, so nginx answered by itself. Stop other load, and try again.',
   wins: (names: string, count: number) => `${names} ${count > 1 ? 'win: they' : 'wins: it'}`,
   reasons: {
     queue: (faulty: string, s: string) => `see${s} the queue at ${faulty}, and send${s} it only`,
@@ -36,7 +34,6 @@ const zh: typeof en = {
   unreached: (faulty) => `无法判断：负载没有到达 ${faulty}。请让有流量的实例变慢。`,
   luck: (names) => `${names} 看不到负载，占比低只是运气。`,
   noise: (names) => `无法判断：差异可能只是噪声。请延长 ${names} 的测量时间。`,
-  repeated: '无法判断：商店过载，nginx 自行返回了页面。请停止其他负载后重试。',
   wins: (names, count) => `${names} 胜出：${count > 1 ? '它们' : '它'}`,
   reasons: {
     queue: (faulty) => `能看到 ${faulty} 前的排队，只分给该实例`,
@@ -65,7 +62,6 @@ export function withSentence(ranking: Ranking): Ranking {
     const nameOf = ({ conditions }: RankedSetting): string => nameSetting(conditions, all, t);
     // The order of equal winners must not change with each round.
     const names = join(noted.map(nameOf).sort());
-    if (verdict === 'noise' && noted.some(({ rounds }) => rounds === 0)) return t.repeated;
     const faulty = join([...new Set(all[0]?.faults.map(({ name }) => name))]);
     if (verdict === 'underloaded' && settings.every(({ faultyShare }) => faultyShare === 0))
       return t.unreached(faulty);

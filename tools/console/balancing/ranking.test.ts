@@ -11,7 +11,7 @@ const slowFault = { name: 'b', verb: 'slow', what: 'slow 200 ms', byMs: 200 };
 
 /** A round of 200 requests, of which `toFaulty` percent reach instance b, and `slow` percent take `slowMs`. */
 function round(strategy, toFaulty, options = {}) {
-  const { slow = toFaulty, failed = 0, repeated = 0, fastMs = 5, slowMs = 260, ...others } = options;
+  const { slow = toFaulty, failed = 0, fastMs = 5, slowMs = 260, ...others } = options;
   const { faults = [slowFault], scenario = 'hot-sku', ...setting } = others;
   const latencies = noLatencies();
   for (let request = 0; request < 2 * (100 - failed); request++)
@@ -20,7 +20,7 @@ function round(strategy, toFaulty, options = {}) {
   const handled = { a: 2 * (100 - toFaulty), b: 2 * toFaulty };
   return {
     conditions: { stage: 10, load: { scenario, rate: 100 }, strategy, balancing, faults },
-    tally: { durationMs: 2_000, latencies, failed: 2 * failed, repeated: 2 * repeated, handled },
+    tally: { durationMs: 2_000, latencies, failed: 2 * failed, handled },
     queued: 0,
   };
 }
@@ -59,12 +59,6 @@ test.each([
     [round('least-conn', 27, { slow: 52 }), times(2, 'least-conn', 7), randomTwo],
     'winner',
     ['random-two', 'least-conn'],
-  ],
-  [
-    "nginx's own pages make no winner",
-    [times(3, 'weighted', 50, { slow: 2, repeated: 96 })],
-    'noise',
-    ['weighted'],
   ],
   [
     'a shop that is slow without a fault has no winner',

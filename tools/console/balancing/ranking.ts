@@ -17,8 +17,6 @@ const maxUnexplainedShare = 0.1;
 const maxCallsPerOrder = 3;
 /** A close loser gets the most rounds, because noise can only make a setting look worse. */
 export const closeLoserRounds = 3;
-/** A round does not count if nginx has answered a larger share of its requests by itself. */
-const maxRepeatedShare = 0.05;
 /** The load misses a service that handles a smaller share of the requests, so its faults do not count. */
 const minReachedShare = 0.05;
 /** With fewer requests in flight, a slow instance has no queue that a strategy could see. */
@@ -116,8 +114,7 @@ function toCandidate(
     ({ name, service }) =>
       faults.some((fault) => fault.name === name) && countHandled(spans, peersOf(service)) >= minHandled,
   );
-  const counted = rounds.filter(isBalanced);
-  const measured = (counted.length > 0 ? counted : rounds)
+  const measured = rounds
     .map((round) => {
       const figures = figuresOf(round.tally);
       const shares = faulty.map((instance) => shareOf([figures], instance, peersOf(instance.service)));
@@ -141,7 +138,7 @@ function toCandidate(
   const isUneven = luck !== undefined || faults.length === 0;
   const setting: RankedSetting = {
     conditions,
-    rounds: counted.length,
+    rounds: rounds.length,
     badShare: share,
     failedShare: typical.failed / typical.requests,
     faultyShare,
@@ -183,9 +180,6 @@ function chooseSlowLimit(baseline: readonly Round[], { faults }: Conditions): nu
   );
   return slowLimitsMs.find((limitMs) => limitMs >= minLimitMs) ?? Math.max(...slowLimitsMs);
 }
-
-const isBalanced = ({ tally }: Round): boolean =>
-  (tally.repeated ?? 0) <= maxRepeatedShare * figuresOf(tally).requests;
 
 function badShareOf({ tally }: Round, limitMs: number): number {
   return (countSlow(tally.latencies, limitMs) + tally.failed) / figuresOf(tally).requests;

@@ -12,8 +12,6 @@ import type { Observation } from '../live/observed-process.js';
 /** The counts behind `Figures`. Unlike percentiles, they can be added. */
 export interface Tally extends Pick<Figures, 'durationMs' | 'failed' | 'handled'> {
   readonly latencies: Latencies;
-  /** The pages that nginx has repeated by itself during an overload. No strategy has chosen an instance for them. */
-  readonly repeated?: number;
 }
 
 export const emptyTally: Tally = { durationMs: 0, failed: 0, handled: {}, latencies: noLatencies() };
@@ -25,7 +23,6 @@ export function addTallies(left: Tally, right: Tally): Tally {
     durationMs: left.durationMs + right.durationMs,
     failed: left.failed + right.failed,
     latencies: addLatencies(left.latencies, right.latencies),
-    repeated: (left.repeated ?? 0) + (right.repeated ?? 0),
     handled,
   };
 }
@@ -44,7 +41,7 @@ export function tallyOf({ name, before, now }: Observation): Tally {
   return { durationMs: 0, failed: requests - abandoned - sumOf(latencies.counts), latencies, handled };
 }
 
-export function figuresOf({ latencies, repeated: _repeated, ...counts }: Tally): Figures {
+export function figuresOf({ latencies, ...counts }: Tally): Figures {
   const served = sumOf(latencies.counts);
   const round = (ms: number): number => Number(ms.toPrecision(3));
   return {

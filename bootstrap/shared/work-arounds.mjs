@@ -6,8 +6,8 @@ import { Socket } from 'node:net';
 // EALLOWSCRIPTS. The setting still applies, because the inner npm reads the same .npmrc.
 delete process.env.npm_config_allow_scripts;
 
-// The `fetch` of Node 24 sets the IP type of service for each request. macOS can refuse that on a closing connection,
-// and the error ends the process, because it is thrown outside the request's promise. The option is only a hint.
+// In early releases of Node 26, `fetch` sets the IP type of service for each request. macOS can refuse that on a closing
+// connection, and the error ends the process, because it is thrown outside the request's promise. The option is only a hint.
 const setTypeOfService = Reflect.get(Socket.prototype, 'setTypeOfService');
 if (process.platform === 'darwin' && setTypeOfService !== undefined)
   Socket.prototype.setTypeOfService = function (/** @type {number} */ type) {

@@ -33,8 +33,7 @@ export class CacheStore {
   private unsupported: string | undefined;
   private uselessSinceMs: number | undefined;
   private isOutageLogged = false;
-  private endFirstContact: (() => void) | undefined;
-  private readonly firstContact = new Promise<void>((resolve) => (this.endFirstContact = resolve));
+  private readonly firstContact = Promise.withResolvers<void>();
   private closed = false;
   private returning = false;
   private probe: NodeJS.Timeout | undefined;
@@ -52,7 +51,7 @@ export class CacheStore {
     this.redis.on('ready', () => void this.inspect());
     this.redis.on('error', (error: Error) => this.goAway(error));
     this.redis.on('close', () => {
-      this.endFirstContact?.();
+      this.firstContact.resolve();
       this.goAway();
     });
     // ioredis gives up for good if a Sentinel announces the new primary during an attempt to connect.
@@ -65,8 +64,8 @@ export class CacheStore {
    * @throws Error if the address leads to a Sentinel or to a Redis Cluster
    */
   async requireSupported(): Promise<void> {
-    const timer = setTimeout(() => this.endFirstContact?.(), maxStartMs);
-    await this.firstContact;
+    const timer = setTimeout(() => this.firstContact.resolve(), maxStartMs);
+    await this.firstContact.promise;
     clearTimeout(timer);
     if (this.unsupported !== undefined) throw new Error(this.unsupported);
   }
@@ -139,7 +138,7 @@ export class CacheStore {
   private async inspect(): Promise<void> {
     this.uselessSinceMs = undefined;
     this.unsupported = await whyUnsupported(this.redis);
-    this.endFirstContact?.();
+    this.firstContact.resolve();
     if (this.unsupported === undefined) await this.comeBack();
     else this.logger.error(this.unsupported);
   }

@@ -38,10 +38,7 @@ export async function migrate(
     const applied = await runner({
       dbClient: client,
       dir: `${projectRoot}${directory}`,
-      ignorePattern: [
-        editorFiles.source,
-        ...unwritten.map((file) => `^${file.replace(/[^\w-]/g, '\\$&')}$`),
-      ].join('|'),
+      ignorePattern: [editorFiles.source, ...unwritten.map((file) => `^${RegExp.escape(file)}$`)].join('|'),
       direction: 'up',
       migrationsTable: table,
       migrationsSchema: schema,

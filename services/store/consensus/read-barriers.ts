@@ -70,7 +70,6 @@ export class ReadBarriers {
 }
 
 function newBarrier(): Barrier {
-  let resolve: Barrier['resolve'] = () => undefined;
-  const promise = new Promise<'ready' | 'rejected'>((settle) => (resolve = settle));
+  const { promise, resolve } = Promise.withResolvers<'ready' | 'rejected'>();
   return { resolve, promise, index: undefined };
 }

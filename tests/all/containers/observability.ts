@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { get, type IncomingMessage } from 'node:http';
 import path from 'node:path';
-import { json } from 'node:stream/consumers';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { waitUntil } from '../../system/e2e/wait-until.js';
@@ -82,13 +79,10 @@ export class Observability {
 
   private async get(pathAndQuery: string): Promise<unknown> {
     try {
-      // Not fetch: on Node 20, it may wait without end for a port of a starting container.
-      const signal = AbortSignal.timeout(callTimeoutMs);
-      const [answer] = (await once(
-        get(`${this.url}${pathAndQuery}`, { agent: false, signal }),
-        'response',
-      )) as [IncomingMessage];
-      return await json(answer);
+      const answer = await fetch(`${this.url}${pathAndQuery}`, {
+        signal: AbortSignal.timeout(callTimeoutMs),
+      });
+      return await answer.json();
     } catch {
       return undefined;
     }

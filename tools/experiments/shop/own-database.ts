@@ -123,8 +123,7 @@ export async function lockDatabase(
   context: DataContext,
 ): Promise<() => Promise<void>> {
   const databases = await databasesOn(state, primaries);
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const sessions: Promise<void>[] = [];
   const lockOne = ({ port, name }: LocatedDatabase): Promise<boolean> =>
     new Promise((resolve, reject) => {

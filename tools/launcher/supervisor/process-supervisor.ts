@@ -155,8 +155,7 @@ export class ProcessSupervisor {
   /** Defers the next start of a process. @returns the function that allows it */
   keepDown(name: string): () => void {
     const holds = this.supervised.get(name)?.holds;
-    let release = (): void => undefined;
-    const hold = new Promise<void>((resolve) => (release = resolve));
+    const { promise: hold, resolve: release } = Promise.withResolvers<void>();
     holds?.add(hold);
     return () => {
       holds?.delete(hold);

@@ -43,8 +43,8 @@ export async function besideLoad<Done>(
   const { signal } = stopping;
   const stop = (): void => stopping.abort(new Failure('The load was stopped early.'));
   host.defer(stop);
-  let onStart: (beginsAtEpochMs: number) => void = () => undefined;
-  const working = new Promise<number>((resolve) => (onStart = resolve)).then(async (beginsAtEpochMs) => {
+  const { promise: started, resolve: onStart } = Promise.withResolvers<number>();
+  const working = started.then(async (beginsAtEpochMs) => {
     const done = await work(new LoadClock(beginsAtEpochMs, plan.durationMs, signal));
     if (endsWithWork) finishing.abort();
     return done;

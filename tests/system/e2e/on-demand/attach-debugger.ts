@@ -1,17 +1,17 @@
-import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { waitUntil } from '../wait-until.js';
 
-/** Connects to the inspector on a port. The caller ends the process that this adds to `children`. */
-export function attach(port, children) {
-  const execArgv = 'WebSocket' in globalThis ? [] : ['--experimental-websocket'];
-  const child = fork('tests/system/e2e/on-demand/debugger-for-test.mjs', [String(port)], { execArgv });
-  children.push(child);
+/** Connects to the inspector on a port. The connection ends with the inspected process. */
+export async function attach(port) {
+  const [target] = await (await fetch(`http://127.0.0.1:${port}/json/list`)).json();
+  const socket = new WebSocket(target.webSocketDebuggerUrl);
   const messages = [];
-  child.on('message', (message) => messages.push(message));
+  socket.addEventListener('message', ({ data }) => messages.push(JSON.parse(data)));
+  await once(socket, 'open');
   let lastId = 0;
   const call = async (method, params = {}) => {
     const id = ++lastId;
-    child.send({ id, method, params });
+    socket.send(JSON.stringify({ id, method, params }));
     return (await waitUntil(method, 60_000, () => messages.find((one) => one.id === id))).result;
   };
   return {

@@ -97,7 +97,7 @@ it('lets a debugger stop in place-order.ts for a minute', async () => {
   const [shop, port] = [await TestShop.create(10), await findFreePort()];
   await startDev(devArguments(shop, `order:${port}`));
   const { sourceLine, lineNumber } = locate('await this.execution.place(');
-  const debuggers = [attach(port, children), attach(port + 1, children)];
+  const debuggers = await Promise.all([attach(port), attach(port + 1)]);
   for (const { call } of debuggers) {
     await call('Debugger.enable');
     await call('Debugger.setBreakpointByUrl', { urlRegex: `${module}.js$`, lineNumber });

@@ -109,7 +109,7 @@ it(
     const ports = instances().map(
       (one) => [...readLog(one).matchAll(/ws:\/\/127\.0\.0\.1:(\d+)/g)].at(-1)[1],
     );
-    const [stopped, attached] = ports.map((port) => attach(port, children));
+    const [stopped, attached] = await Promise.all(ports.map(attach));
     for (const { call } of [stopped, attached]) await call('Debugger.enable');
     await stopped.call('Debugger.pause');
     await until('the pause', stopped.frame);

@@ -1,4 +1,4 @@
-// The first start of the built package, on Debian's arm64 builds of Node and the servers. qemu-user emulates the
+// The first start of the built package, on arm64 builds of Node and the servers. qemu-user emulates the
 // instructions. The kernel, and so the page size and the order of memory accesses, are not emulated.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { newTempFolder } from '../../../support/run/temp-folder.js';
  */
 const stage = 4;
 const timeoutMs = 900_000;
-const packages = 'base-files,dash,bash,coreutils,procps,libc-bin,nodejs,postgresql,redis-server,nginx';
+const packages = 'base-files,dash,bash,coreutils,procps,libc-bin,postgresql,redis-server,nginx';
 const isRootOnDebian = process.getuid?.() === 0 && existsSync('/etc/debian_version');
 
 const run = (cwd: string, program: string, ...args: string[]): string =>
@@ -37,6 +37,9 @@ itIf(isRootOnDebian)(
     expect(installPackages('mmdebstrap', 'iproute2')).toBe(true);
     const emulator = join(extractDebian('--include=qemu-user'), 'usr/bin/qemu-aarch64');
     const root = extractDebian('--architectures=arm64', `--include=${packages}`);
+    // Debian has no Node 26.
+    const forArm = ['--platform=linux-aarch64', '--channel=conda-forge', `--prefix=${root}/opt/node`];
+    run('/', 'micromamba', 'create', '--yes', '--quiet', ...forArm, 'nodejs=26');
 
     const home = join(root, 'user');
     mkdirSync(home);

@@ -21,4 +21,4 @@ for folder in dev proc; do mount --rbind "/$folder" "$root/$folder"; done
 echo 'user:x:1000:1000::/user:/bin/sh' > "$root/etc/passwd"
 echo '127.0.0.1 localhost' > "$root/etc/hosts"
 exec unshare --map-user 1000 --map-group 1000 --root "$root" --wd /user \
-  /usr/bin/env -i HOME=/user PATH=/user/node_modules/.bin:/usr/bin LANG=C.UTF-8 bash -ec "$line"
+  /usr/bin/env -i HOME=/user PATH=/user/node_modules/.bin:/opt/node/bin:/usr/bin LANG=C.UTF-8 bash -ec "$line"

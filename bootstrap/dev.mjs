@@ -20,7 +20,6 @@ const hashBuildTools = () => hashFiles([...listFiles('bootstrap', '.mjs'), 'pack
 const loadedBuildTools = hashBuildTools();
 await setUpWithServers(progress, { verbose: true, buildsApart: true }).catch(tell);
 // These modules need the packages and the build.
-const { translateDecorators } = await import('./build/compile.mjs');
 const { Reloader } = await import('./watch/reloader.mjs');
 const { watchSources } = await import('./watch/watch-sources.mjs');
 
@@ -49,8 +48,8 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'])
   });
 // A file was saved during the first build.
 if (findBuildWork()) request();
-// Loads TypeScript, for which the first save of a controller would otherwise wait.
-translateDecorators('@Controller()\nclass First {}', 'first.ts');
+// Loads the compilers' modules, for which the first save would otherwise wait.
+await import('./build/compile.mjs');
 
 function startShop({ isFirst }) {
   reloader.noteStart();

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { ScriptTarget } from 'typescript/ast';
+import { API, ModuleKind } from 'typescript/sync';
 
 import { hashFiles, listSources, readStamp, root } from '../shared/folders.mjs';
 import { allEnded } from '../shared/run-command.mjs';
@@ -18,26 +19,25 @@ const decoratorPattern = /(?:^|[(,]|\bexport)[ \t]*@[\w$.]+(?:[(<]|$)/m;
 /**
  * Nest injects and validates by the types of parameters and properties. esbuild does not record them, so TypeScript
  * translates the few files that have decorators.
+ * @param {API} compiler
  * @param {string} text of a TypeScript file
  * @param {string} path of that file
  * @returns {string | undefined} JavaScript with an inline source map, or undefined if esbuild can translate the file alone
  */
-export function translateDecorators(text, path) {
+function translateDecorators(compiler, text, path) {
   if (!decoratorPattern.test(text)) return undefined;
-  // `import` would first search the compiler's 9 MB for exports, which doubles the time to load it.
-  const ts = createRequire(import.meta.url)('typescript');
   const compilerOptions = {
-    target: ts.ScriptTarget.ES2023,
-    module: ts.ModuleKind.ESNext,
+    target: ScriptTarget.ESNext,
+    module: ModuleKind.ESNext,
     experimentalDecorators: true,
     emitDecoratorMetadata: true,
     // Records `Database | undefined` as `Database` instead of `Object`.
     strictNullChecks: false,
     inlineSourceMap: true,
   };
-  const result = ts.transpileModule(text, { fileName: path, compilerOptions, reportDiagnostics: true });
+  const result = compiler.transpileModule(text, { fileName: path, compilerOptions, reportDiagnostics: true });
   // esbuild reports an error of syntax with its place.
-  return result.diagnostics.length > 0 ? undefined : allowImportCycles(keepClassNames(result.outputText));
+  return result.diagnostics?.length ? undefined : allowImportCycles(keepClassNames(result.outputText));
 }
 
 /**
@@ -77,20 +77,19 @@ export function addImportEndings(text, path) {
   });
 }
 
-const nestSources = {
+const nestSources = (compiler) => ({
   name: 'nest-sources',
   setup({ onLoad }) {
     onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const text = addImportEndings(readFileSync(path, 'utf8'), path);
-      const translated = translateDecorators(text, path);
+      const translated = translateDecorators(compiler, text, path);
       return { contents: translated ?? text, loader: translated === undefined ? 'ts' : 'js' };
     });
   },
-};
+});
 
 /**
- * Translates every changed source file by itself into dist/. esbuild does not check types, and needs a twentieth of the
- * compiler's time; `npm run lint` checks them.
+ * Translates every changed source file by itself into dist/. esbuild does not check types; `npm run lint` does.
  */
 export async function compileSources() {
   const settings = hashFiles(['bootstrap/build/compile.mjs', 'package-lock.json']);
@@ -104,15 +103,20 @@ export async function compileSources() {
   if (done.size === 0) rmSync(join(root, MANIFEST), { force: true });
   else writeFileSync(join(root, MANIFEST), JSON.stringify(hashes, [...done]));
   const changed = sources.filter((path) => !done.has(path));
+  // A child process, which ends with this function.
+  using compiler = new API();
   const compileRest = async () => {
-    while (changed.length > 0) await compileBatch(changed.splice(0, BATCH_FILES));
+    while (changed.length > 0) await compileBatch(compiler, changed.splice(0, BATCH_FILES));
   };
   await allEnded(Array.from({ length: PARALLEL_BATCHES }, compileRest));
   writeFileSync(join(root, MANIFEST), JSON.stringify(hashes));
 }
 
-/** @param {string[]} entryPoints */
-function compileBatch(entryPoints) {
+/**
+ * @param {API} compiler
+ * @param {string[]} entryPoints
+ */
+function compileBatch(compiler, entryPoints) {
   return build({
     absWorkingDir: root,
     entryPoints,
@@ -124,6 +128,6 @@ function compileBatch(entryPoints) {
     sourcemap: true,
     sourcesContent: false,
     logLevel: 'silent',
-    plugins: [nestSources],
+    plugins: [nestSources(compiler)],
   });
 }

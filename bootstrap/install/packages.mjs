@@ -22,6 +22,7 @@ const INSTALL_OPTIONS = [
 export const CHECK_PACKAGES = [
   '@jest/globals',
   '@nestjs/testing',
+  '@typescript/typescript6',
   'axe-core',
   'class-transformer',
   'class-validator',

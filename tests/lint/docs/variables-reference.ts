@@ -1,4 +1,4 @@
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { isTest, parseSource, walk } from '../tidy/sources.js';
 
 const VARIABLE = /\bTRISTATE_[A-Z_]*[A-Z]\b/g;

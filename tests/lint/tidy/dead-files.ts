@@ -1,5 +1,5 @@
 import path from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { importsOf } from './imports.js';
 import { type Finding, type SourceFile, type TextFile, walk } from './sources.js';
 
@@ -47,7 +47,7 @@ function namedFiles(sources: SourceFile[], settings: TextFile[]): Set<string> {
   for (const source of sources) {
     const specifiers = new Set(importsOf(source).map((imported) => imported.specifier));
     walk(source, (node) => {
-      if ((ts.isStringLiteralLike(node) && !specifiers.has(node.text)) || ts.isTemplateHead(node))
+      if ((ts.isStringLiteralLikeNode(node) && !specifiers.has(node.text)) || ts.isTemplateHead(node))
         add(node.text);
       if (ts.isTemplateMiddle(node) || ts.isTemplateTail(node)) add(node.text);
     });

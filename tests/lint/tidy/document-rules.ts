@@ -1,5 +1,5 @@
 import path from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { type Finding, type SourceFile, type TextFile, walk } from './sources.js';
 
 const LINK = /\[[^\]]*\]\(\s*<?([^)\s>]+)>?[^)]*\)/g;
@@ -51,7 +51,7 @@ export function tristateCommandsIn(sources: SourceFile[]): string[] {
         (ts.isCallExpression(node) && /\.command$/.test(node.expression.getText())) ||
         (ts.isNewExpression(node) && node.expression.getText() === 'Command');
       const name = isRegistration ? node.arguments?.[0] : undefined;
-      if (name !== undefined && ts.isStringLiteralLike(name)) commands.add(name.text.split(' ')[0] ?? '');
+      if (name !== undefined && ts.isStringLiteralLikeNode(name)) commands.add(name.text.split(' ')[0] ?? '');
     });
   }
   return [...commands];

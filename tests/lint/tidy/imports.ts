@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { lineOf, type SourceFile, walk } from './sources.js';
 
 /** Import specifier, and the file of the repository that it refers to, if any. */
@@ -44,7 +44,7 @@ export function importsOf(source: SourceFile): Import[] {
   return imports;
 }
 
-function specifierOf(node: ts.Node): ts.StringLiteralLike | undefined {
+function specifierOf(node: ts.Node): ts.StringLiteralLikeNode | undefined {
   if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) return asLiteral(node.moduleSpecifier);
   if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument))
     return asLiteral(node.argument.literal);
@@ -64,8 +64,8 @@ function isTypeImport(node: ts.Node): boolean {
   return name === undefined && names.length > 0 && names.every(({ isTypeOnly }) => isTypeOnly);
 }
 
-function asLiteral(node: ts.Node | undefined): ts.StringLiteralLike | undefined {
-  return node !== undefined && ts.isStringLiteralLike(node) ? node : undefined;
+function asLiteral(node: ts.Node | undefined): ts.StringLiteralLikeNode | undefined {
+  return node !== undefined && ts.isStringLiteralLikeNode(node) ? node : undefined;
 }
 
 function targetOf(importer: string, specifier: string): string | undefined {

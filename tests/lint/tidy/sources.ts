@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import ts from 'typescript';
+import { afterAll } from '@jest/globals';
+import type * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 /** File of the repository: its path from the root, with slashes, and its content. */
 export interface TextFile {
@@ -46,8 +48,13 @@ export function sourcesAmong(files: TextFile[]): SourceFile[] {
     .map((file) => parseSource(file.path, file.text));
 }
 
+/** A child process. The first parse of a suite starts it. */
+let compiler: API | undefined;
+afterAll(() => compiler?.close());
+
 export function parseSource(name: string, text: string): SourceFile {
-  return { path: name, text, tree: ts.createSourceFile(name, text, ts.ScriptTarget.Latest, true) };
+  compiler ??= new API();
+  return { path: name, text, tree: compiler.createSourceFile(name, text).sourceFile };
 }
 
 export function isTest(name: string): boolean {
@@ -62,7 +69,7 @@ export function lineOf(source: SourceFile, node: ts.Node): number {
 export function walk(source: SourceFile, visit: (node: ts.Node) => void): void {
   const enter = (node: ts.Node): void => {
     visit(node);
-    ts.forEachChild(node, enter);
+    node.forEachChild(enter);
   };
   enter(source.tree);
 }

@@ -7,6 +7,7 @@ const USED_WITHOUT_IMPORT: Readonly<Record<string, string>> = {
   '@fontsource-variable/inter': 'the build copies its font',
   '@types/node': 'the type check',
   '@types/pg': 'the type check',
+  '@typescript/typescript6': 'a test gives it to openapi-typescript',
   'axe-core': 'tests load it into the browser',
   jest: 'npm test runs it',
   'openapi-fetch': 'a client that a test generates imports it',

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import ts from 'typescript';
+import { createFileSystemLayer } from 'typescript/fs';
+import { API, ModuleKind, ModuleResolutionKind } from 'typescript/sync';
 import type { KubernetesObject } from './render.js';
 import { toolsFolder } from './tools.js';
 
@@ -43,9 +44,9 @@ export function unknownFields(objects: readonly KubernetesObject[]): string[] {
     return `export const object${index}: ${type} = ${JSON.stringify(object)};`;
   });
   const file = path.join(toolsFolder, 'objects.ts');
-  const options: ts.CompilerOptions = {
-    module: ts.ModuleKind.NodeNext,
-    moduleResolution: ts.ModuleResolutionKind.NodeNext,
+  const compilerOptions = {
+    module: ModuleKind.NodeNext,
+    moduleResolution: ModuleResolutionKind.NodeNext,
     strict: true,
     noEmit: true,
     skipLibCheck: true,
@@ -53,20 +54,15 @@ export function unknownFields(objects: readonly KubernetesObject[]): string[] {
     // The default library has the types of browsers, which take longer to read than all objects.
     lib: ['lib.es2020.d.ts'],
   };
-  const host = ts.createCompilerHost(options);
-  const files = ts.createCompilerHost(options);
-  const text = lines.join('\n');
-  host.fileExists = (name) => name === file || files.fileExists(name);
-  host.readFile = (name) => (name === file ? text : files.readFile(name));
-  host.getSourceFile = (name, languageVersion, ...rest) =>
-    name === file
-      ? ts.createSourceFile(name, text, languageVersion)
-      : files.getSourceFile(name, languageVersion, ...rest);
-  return ts
-    .getPreEmitDiagnostics(ts.createProgram([file], options, host))
-    .map(({ messageText, start, file: source }) => {
-      const index = source && start !== undefined ? source.getLineAndCharacterOfPosition(start).line : 0;
-      const object = objects[index];
-      return `${object?.kind} ${object?.metadata.name}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`;
-    });
+  using compiler = new API();
+  const [program] = compiler.createSnapshot({
+    fileSystem: createFileSystemLayer([[file, lines.join('\n')]]),
+    createPrograms: [{ rootFiles: [file], compilerOptions }],
+  }).operation.createdPrograms;
+  return [...program.getProgramDiagnostics(), ...program.getSemanticDiagnostics(file)].map(
+    ({ text, startPosition }) => {
+      const object = objects[startPosition?.line ?? 0];
+      return `${object?.kind} ${object?.metadata.name}: ${text}`;
+    },
+  );
 }

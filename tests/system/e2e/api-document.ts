@@ -10,6 +10,15 @@ import { startBrowser } from '../console/browser.js';
 import { repository, type TestShop } from './shop.js';
 import { ShopClient } from './shop-client.js';
 
+/** openapi-typescript needs the API of TypeScript 6, and npm cannot give a package its own version of a peer. */
+const useTypeScript6 = `
+import { registerHooks } from 'node:module';
+
+registerHooks({
+  resolve: (name, context, next) => next(name === 'typescript' ? '@typescript/typescript6' : name, context),
+});
+`;
+
 /** A user's program. It compiles only if the generated types are precise. */
 const clientProgram = (url: string): string => `
 import createClient from 'openapi-fetch';
@@ -79,7 +88,8 @@ export function describeApiDocument(shop: () => TestShop): void {
         (await new ShopClient(shop().url).get('/api/openapi.json')).text,
       );
       writeFileSync(path.join(cwd, 'main.mts'), clientProgram(shop().url));
-      await node('node_modules/.bin/openapi-typescript api.json --output api.d.ts');
+      writeFileSync(path.join(cwd, 'hooks.mjs'), useTypeScript6);
+      await node('--import ./hooks.mjs node_modules/.bin/openapi-typescript api.json --output api.d.ts');
       const compiled = node(
         'node_modules/.bin/tsc main.mts --strict --skipLibCheck --module nodenext --target es2022',
       );

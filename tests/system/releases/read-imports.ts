@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import { API } from 'typescript/sync';
 
 /** The source file of each module in the table of docs/reference/imports.md, by its import path. */
 export function listPublicModules(root: string): Map<string, string> {
@@ -12,8 +12,9 @@ export function listPublicModules(root: string): Map<string, string> {
 /** The exports of the public modules, as `import PATH NAME`. */
 export function readImports(root: string): string[] {
   const modules = listPublicModules(root);
-  const program = ts.createProgram([...modules.values()], { noResolve: true, noLib: true, types: [] });
-  const checker = program.getTypeChecker();
+  using compiler = new API();
+  const program = compiler.createProgram([...modules.values()], { noResolve: true, noLib: true, types: [] });
+  const { checker } = program.getProject();
   return [...modules].flatMap(([path, file]) => {
     const source = program.getSourceFile(file);
     const module = source && checker.getSymbolAtLocation(source);

@@ -114,7 +114,7 @@ frontDoor:
   # One worker forwards more requests than the default services can serve, and hands them over in larger batches.
   workers: 1
   # Idle connections that each worker keeps to each service.
-  upstreamKeepAlive: 128
+  upstreamKeepAlive: 512
   # IPv4 addresses or networks of proxies, such as 10.244.0.0/16, whose X-Forwarded-For names the client. nginx ignores
   # this header of all others. `tristate --kube` reaches nginx from 127.0.0.1.
   trustedProxies: [127.0.0.1]

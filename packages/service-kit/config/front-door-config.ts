@@ -69,7 +69,7 @@ const environmentSchema = z.object({
   TRISTATE_FRONT_DOOR_SIGNAL: z.enum(['yes', 'no']).default('yes'),
   TRISTATE_FRONT_DOOR_LISTEN: z.string().regex(/^([^:\s]+:)?\d{1,5}$/, 'must be HOST:PORT or a port'),
   TRISTATE_FRONT_DOOR_WORKERS: z.coerce.number().int().min(1).max(64).default(1),
-  TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE: z.coerce.number().int().min(1).max(1024).default(128),
+  TRISTATE_FRONT_DOOR_UPSTREAM_KEEP_ALIVE: z.coerce.number().int().min(1).max(1024).default(512),
   TRISTATE_FRONT_DOOR_TRUSTED_PROXIES: networks,
   TRISTATE_FRONT_DOOR_STRATEGY: z.enum(frontDoorStrategies).default('round-robin'),
   TRISTATE_FRONT_DOOR_UPSTREAMS: addresses,

@@ -152,7 +152,7 @@ function toCandidate(
   const calm = measured.filter((round) => round.share <= calls * round.faultyShare + maxUnexplainedShare);
   const { low } = rangeOf(measured.map((round) => Math.min(round.share, round.faultyShare)));
   const { high } = rangeOf((calm.length >= minRounds ? calm : measured).map((round) => round.share));
-  return { setting, low, high, hasCalmRound: counted.length > 0 && calm.length > 0 };
+  return { setting, low, high, hasCalmRound: calm.length > 0 };
 }
 
 /** Compares the traffic that a hash gave the faulty instances with the share that their weights give them. */

@@ -58,8 +58,7 @@ export function rank(
     .sort((left, right) => left.setting.badShare - right.setting.badShare);
   const ranked = candidates.filter(({ setting }) => setting.note === undefined);
   const isOverloaded =
-    baseline.length > 0 &&
-    baseline.every((round) => !isBalanced(round) || badShareOf(round, limitMs) > maxUnexplainedShare);
+    baseline.length > 0 && baseline.every((round) => badShareOf(round, limitMs) > maxUnexplainedShare);
   const { verdict, note, noted } = isOverloaded ? overloaded : judge(ranked);
   const isUnderloaded =
     verdict === 'tie' &&

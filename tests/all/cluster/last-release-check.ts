@@ -3,6 +3,7 @@ import path from 'node:path';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { buildRelease } from '../../system/releases/build-release.js';
+import { lastRelease } from '../../system/releases/read-surface.js';
 import { engineFolder } from '../containers/engine.js';
 import { withBackupFolder } from './backup-checks.js';
 import { skippedOnForeignNodes, type Target } from './check.js';
@@ -15,7 +16,6 @@ import { allReady, pods, replaced } from './pods.js';
 import { deletePrimary } from './primary.js';
 import { findUrl, installRelease, nodePort, uninstall } from './release.js';
 
-const lastRelease = '145a338c';
 const deadlineMs = 300_000;
 
 /** A plain upgrade of a release without volumes replaces the database servers in turn. The guide then moves it onto volumes. */

@@ -56,7 +56,7 @@ export class RemoteAuditSource implements AuditSource {
   }
 
   summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
-    return this.ask(AuditService.summarize, { ...request, withoutBuckets: true });
+    return this.ask(AuditService.summarize, request ?? {});
   }
 
   readIntent(gid: string): Promise<ReadIntentReply> {

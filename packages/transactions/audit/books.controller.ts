@@ -26,11 +26,8 @@ export class BooksController {
   constructor(private readonly audit: Audit) {}
 
   @Get(':service')
-  async summarize(
-    @Param('service', { schema: serviceSchema }) service: string,
-  ): Promise<SummarizeReply & { buckets: [] }> {
-    // A caller of 0.8.0 requires the field `buckets`.
-    return { ...(await this.sourceOf(service).summarize()), buckets: [] };
+  summarize(@Param('service', { schema: serviceSchema }) service: string): Promise<SummarizeReply> {
+    return this.sourceOf(service).summarize();
   }
 
   @Post(':service/page')

@@ -23,9 +23,7 @@ export class RestAuditSource implements AuditSource {
   ) {}
 
   async summarize(): Promise<SummarizeReply> {
-    // Without the parameter, a service of 0.8.0 reads its whole books.
-    const path = `${this.path}?withoutBuckets=true`;
-    const call = { ...this.common('books'), method: 'GET', path, reply: summarySchema } as const;
+    const call = { ...this.common('books'), method: 'GET', path: this.path, reply: summarySchema } as const;
     return this.expect(await this.clients.call(call));
   }
 

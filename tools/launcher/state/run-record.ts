@@ -77,8 +77,6 @@ export function findRunOfOriginal(state: StateFolder): RunRecord | undefined {
 
 /** A record whose processes have all ended can do no harm, and counts as the folder's own. */
 function isOfOriginal({ launcher, processes, folderInode }: RunRecord, state: StateFolder): boolean {
-  // A launcher of 0.8.0 records no inode.
-  if (folderInode === undefined) return processes.some((one) => logsElsewhere(one, state) && isAlive(one));
   return folderInode !== inodeOf(state.path) && [launcher, ...processes].some(isAlive);
 }
 

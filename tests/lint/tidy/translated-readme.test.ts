@@ -43,6 +43,13 @@ describe('docs/guide/topics.md and docs/guide/topics.zh-CN.md', () => {
 
   it('have the same pages and commands, in the same order', () => {
     expect(topics(read('docs/guide/topics.md')).length).toBeGreaterThan(20);
-    expect(topics(read('docs/guide/topics.zh-CN.md'))).toEqual(topics(read('docs/guide/topics.md')));
+    expect(topics(read('docs/guide/topics.zh-CN.md').replaceAll(' --lang zh', ''))).toEqual(
+      topics(read('docs/guide/topics.md')),
+    );
+  });
+
+  it('lead a Chinese reader from each topic to a Chinese screen or report', () => {
+    const rows = read('docs/guide/topics.zh-CN.md').match(/^\| \[.*/gm);
+    expect(rows.filter((row) => !/[?&]lang=zh\)|--lang zh`/.test(row))).toEqual([]);
   });
 });

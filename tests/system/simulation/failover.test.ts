@@ -78,6 +78,11 @@ describe('a primary, its replicas and two instances of the database failover wit
     expect(outcomes.some(({ lost }) => lost > 0)).toBe(true);
   });
 
+  it('promises nothing for a flush that the operator takes back before it is in force', () => {
+    const run = { seed: 494_067_707, ...changing };
+    expect(tellOf(run, runFailover(run))).toBe('');
+  });
+
   it('detects the bug: the synchronous replicas count before the checkpointer has read them', () => {
     const run = { ...changing, trustsVisibleNames: true };
     expect(moreSeeds.some((seed) => runFailover({ seed, ...run }).broken?.includes('lost'))).toBe(true);

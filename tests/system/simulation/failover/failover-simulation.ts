@@ -80,7 +80,9 @@ class FailoverSimulation {
   private ids = 0;
   private readonly acknowledged = new Set<number>();
   /** The writes that were acknowledged in a synchronous mode, or before such a mode was turned on. */
-  private readonly guaranteed = new Set<number>();
+  private guaranteed = new Set<number>();
+  /** While `flush` is selected but not yet in force. If the operator takes it back by then, it has promised nothing. */
+  private guaranteedBeforeFlush: Set<number> | undefined;
   /** The epochs for which the database failover has claimed that nothing is lost. */
   private readonly losslessEpochs = new Set<number>();
   private readonly operator: Random;
@@ -116,6 +118,8 @@ class FailoverSimulation {
       acknowledged: (id: number) => {
         this.acknowledged.add(id);
         if (this.disk.memory.synchronous !== 'none') this.guaranteed.add(id);
+        if (this.servers.some((server) => !server.isReplica && server.doCommitsWait(this.nowMs)))
+          this.guaranteedBeforeFlush = undefined;
       },
     };
     this.services = ['order', 'account'].map((name) => new SimulatedService(name, world));
@@ -265,7 +269,11 @@ class FailoverSimulation {
     for (const instance of this.instances) instance.select(next);
     if (this.disk.memory.synchronous !== next) return;
     this.logLine(`the mode becomes ${next}`);
-    if (next === 'flush') for (const id of this.acknowledged) this.guaranteed.add(id);
+    if (next === 'none') this.guaranteed = this.guaranteedBeforeFlush ?? this.guaranteed;
+    else {
+      this.guaranteedBeforeFlush = this.guaranteed;
+      this.guaranteed = this.guaranteed.union(this.acknowledged);
+    }
   }
 
   private upset(): void {

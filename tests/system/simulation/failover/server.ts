@@ -102,9 +102,13 @@ export class SimulatedServer {
     this.applies = applies;
   }
 
+  doCommitsWait(nowMs: number): boolean {
+    return this.names.length > 0 && nowMs >= this.enforcedAtMs;
+  }
+
   /** Whether a commit at this position may return: it does not wait, or a synchronous replica has confirmed it. */
   isConfirmed(length: number, nowMs: number): boolean {
-    if (this.names.length === 0 || nowMs < this.enforcedAtMs) return true;
+    if (!this.doCommitsWait(nowMs)) return true;
     return this.names.some((name) => (this.flushed.get(name)?.length ?? 0) >= length);
   }
 

@@ -82,6 +82,19 @@ describe('the queues', () => {
     expect(admission.isOverloaded).toBe(false);
   });
 
+  it('report no overload once requests are fast again, however few they are', () => {
+    const complete = (count, tookMs) => {
+      const tickets = enter('order', count);
+      turn();
+      nowMs += tookMs;
+      for (const ticket of tickets) admission.release('order', ticket);
+      return admission.isOverloaded;
+    };
+    expect(complete(16, 7_000)).toBe(true);
+    tickAfter(calmMs);
+    expect(complete(1, 20)).toBe(false);
+  });
+
   it('give an overdue read the chance of a stale response, without a place', () => {
     enter('read', 64);
     turn();

@@ -124,8 +124,10 @@ export class RequestQueue {
   release(ticket: Ticket, nowMs: number): void {
     ticket.holders -= 1;
     if (ticket.holders > 0 || ticket.startedAtMs === undefined || ticket.lateness === 'overdue') return;
-    this.usualMs += (nowMs - ticket.startedAtMs - this.usualMs) * smoothing;
-    if (this.usualMs > this.options.inTimeMs * lateShare) this.lateAtMs = nowMs;
+    const tookMs = nowMs - ticket.startedAtMs;
+    this.usualMs += (tookMs - this.usualMs) * smoothing;
+    // With few requests, the usual duration remembers an outage for long. So a fast request is no sign of an overload.
+    if (Math.min(tookMs, this.usualMs) > this.options.inTimeMs * lateShare) this.lateAtMs = nowMs;
     this.limit.recordWork(ticket.startedAtMs, nowMs, this.inFlight);
     this.inFlight -= 1;
   }

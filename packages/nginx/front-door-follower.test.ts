@@ -56,6 +56,13 @@ describe('the front door for a view', () => {
     expect(ordersFor([order(3), order(1)])).toEqual([one, { ...two, down: true }, three]);
   });
 
+  test('passes over a single search process that is dead', () => {
+    const withSearch = { ...door, planned: { ...planned, upstreams: new Map([['search', [one]]]) } };
+    const searchFor = (state) =>
+      followView(withSearch, view(1, [order(1, { service: 'search', state })])).upstreams.get('search');
+    expect([searchFor('suspect'), searchFor('dead')]).toEqual([[one], [{ ...one, down: true }]]);
+  });
+
   test('uses all instances if too many are dead or none is known', () => {
     expect(ordersFor([order(1), order(2, { state: 'dead' }), order(3, { state: 'dead' })])).toEqual([
       one,

@@ -22,6 +22,11 @@ export function followView({ planned, keepShare }: FollowingDoor, view: View): F
     const members = view.members.filter((member) => member.service === service);
     upstreams.set(service, members.length === 0 ? servers : serversOf(servers, members, keepShare));
   }
+  // Other instances take the requests of a single search process, so nginx need not wait for it once it is dead.
+  const [search, ...moreSearch] = upstreams.get('search') ?? [];
+  const isDead = view.members.some((one) => one.httpAddress === search?.address && one.state === 'dead');
+  if (search !== undefined && moreSearch.length === 0 && isDead)
+    upstreams.set('search', [{ ...search, down: true }]);
   const { frontDoor } = view.balancing;
   const strategy = frontDoorStrategies.find((name) => name === frontDoor) ?? planned.strategy;
   const { limits } = planned;

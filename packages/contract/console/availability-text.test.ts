@@ -60,6 +60,10 @@ const cases = [
   [{ down: ['control-plane'], silent: ['order-1'] }, 'Some orders may fail: order-1 does not respond'],
   [{ pulses: { 'order-1': { overloaded: true } } }, 'Some orders and pages may fail: order is overloaded'],
   [
+    { silent: ['coordinator-1', 'coordinator-2'], pulses: { 'order-1': { overloaded: true } } },
+    'Orders wait: no instance of coordinator responds. Pages and log-ins work.',
+  ],
+  [
     { pulses: { 'order-2': { work: { failures: 9 } } } },
     'It is unknown whether orders work: requests fail at order-2',
   ],

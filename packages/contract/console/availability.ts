@@ -125,6 +125,9 @@ function findCauses(shop: ShopReports): Cause[] {
     ...ofDatabases,
   ];
   const limiting = found.filter(({ limits }) => Object.keys(limits).length > 0);
+  // Orders that wait for a missing part make their service report an overload, which is only the consequence.
+  if (limiting.some(({ limits }) => limits.orders === 'no'))
+    return limiting.filter(({ code, subject }) => code !== 'overload' || subject !== 'order');
   if (limiting.length > 0) return limiting;
   const unexplained = findUnexplained(processes);
   if (unexplained.length > 0) return unexplained;

@@ -20,6 +20,8 @@ export interface ShopNode {
   readonly state: NodeState;
   /** Time since the last response; 0 while it responds. */
   readonly silentMs: number;
+  /** Set for a server on which no responding process reports. */
+  readonly isUnreported?: true;
   /** The software version. Set only for an instance of a service, and only after the instance has responded. */
   readonly version?: string | undefined;
   /** Set only for a canary: the percentage of its service's requests that all canaries get together. */

@@ -5,6 +5,8 @@ export interface ServerState {
   readonly state: NodeState;
   /** Time since a process last had a response; 0 while the server responds. */
   readonly silentMs: number;
+  /** Set if the processes that use the server are silent, so that its own state is unknown. */
+  readonly isUnreported?: true;
 }
 
 /**
@@ -36,9 +38,9 @@ export class ServerStates {
     nowMs: number,
   ): ServerState {
     const states = reports.flatMap((servers) => servers[name] ?? []);
-    // Without any report, all processes that could report it are silent too.
     const state = (['responding', 'down'] as const).find((one) => states.includes(one)) ?? 'silent';
     if (state === 'responding' || !this.respondedAtMs.has(name)) this.respondedAtMs.set(name, nowMs);
-    return { state, silentMs: Math.round(nowMs - (this.respondedAtMs.get(name) ?? nowMs)) };
+    const silentMs = Math.round(nowMs - (this.respondedAtMs.get(name) ?? nowMs));
+    return { state, silentMs, ...(states.length === 0 && { isUnreported: true }) };
   }
 }

@@ -155,7 +155,8 @@ function describeObservations(node: ShopNode): string {
   const { member, term, state, silentMs, inFlight, cpuPercent, machine, version } = node;
   const t = texts();
   const cpu = cpuPercent === undefined ? [] : [t.cpu(cpuPercent)];
-  const own = state === 'responding' ? t.responding : t[state](duration(silentMs));
+  const reported = state === 'responding' ? t.responding : t[state](duration(silentMs));
+  const own = node.isUnreported ? t.unreported : reported;
   return [
     ...(version === undefined ? [] : [`v${version}`]),
     ...(term === undefined ? [] : [t.term(term)]),

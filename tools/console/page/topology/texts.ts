@@ -13,6 +13,7 @@ export const texts = translations(
     perSecond: (rate: string) => `${rate}/s`,
     down: (time: string) => `✕ down ${time}`,
     silent: (time: string) => `? silent ${time}`,
+    unreported: '? no report',
     drained: 'drained',
     ejected: 'ejected',
     cpu: (percent: number) => `CPU ${percent} %`,
@@ -83,6 +84,7 @@ export const texts = translations(
     perSecond: (rate: string) => `${rate} 次/秒`,
     down: (time: string) => `✕ 已停止 ${time}`,
     silent: (time: string) => `? 无响应 ${time}`,
+    unreported: '? 状态未知',
     drained: '已摘除流量',
     ejected: '已被剔除',
     cpu: (percent: number) => `CPU ${percent} %`,
@@ -157,6 +159,7 @@ export function describeNode(
 ): string {
   const t = texts();
   const { state, silentMs, role, lagMs, hitPercent, machine } = node;
+  if (node.isUnreported) return t.unreported;
   if (state === 'down') return t.down(duration(silentMs));
   if (state === 'silent') return t.silent(duration(silentMs));
   if (node.lease === 'expired') return t.leaseExpired;

@@ -77,7 +77,8 @@ export function findRunOfOriginal(state: StateFolder): RunRecord | undefined {
 
 /** A record whose processes have all ended can do no harm, and counts as the folder's own. */
 function isOfOriginal({ launcher, processes, folderInode }: RunRecord, state: StateFolder): boolean {
-  return folderInode !== inodeOf(state.path) && [launcher, ...processes].some(isAlive);
+  const isElsewhere = folderInode !== undefined && folderInode !== inodeOf(state.path);
+  return isElsewhere && [launcher, ...processes].some(isAlive);
 }
 
 /** True if the process writes its log into another state folder. A copy and its original can have the same id. */

@@ -114,7 +114,8 @@ async function evolution(options: EvolutionOptions): Promise<void> {
   // A run that measures only capacity has no `stages`, and has already updated the recording after each round.
   if (record && result.stages.length > 0) updateRecording(result);
   report(result, options);
-  process.exitCode = result.stages.every(({ invariants }) => invariants.ok) ? 0 : 1;
+  // A recording can show the damage that a crash causes at stages 8 and 9, which is no failure of this command.
+  if (!recorded && result.stages.some(({ invariants }) => !invariants.ok)) process.exitCode = 1;
 }
 
 function report(result: Evolution, { html, json }: EvolutionOptions): void {

@@ -12,16 +12,16 @@ export const upgradeTestsOfGate = `${lastRelease}|${olderFormats}`;
 
 /** The quick units come first, so that most faults show early. */
 export const gate: readonly Unit[] = [
-  newUnit('ci/lint', 2, 'lint'),
-  newUnit('ci/quick', 5, 'test'),
+  newUnit('ci/lint', 1, 'lint'),
+  newUnit('ci/quick', 2, 'test'),
   // These suites skip the tests that belong to the search, or to other stages.
-  { ...newUnit('ci/system', 28, 'test-system'), allowsSkips: true },
-  newUnit('package', 3, 'test-package'),
-  newUnit('upgrade/last-release', 8, 'test', '-t', lastRelease, '--runTestsByPath', upgradeSuite),
-  newUnit('upgrade/older-formats', 20, 'test', '-t', olderFormats, '--runTestsByPath', upgradeSuite),
-  newUnit('tutorials/machine', 15, 'test', '--runTestsByPath', tutorialSuite),
-  newUnit('compose', 8, 'test-containers'),
+  { ...newUnit('ci/system', 20, 'test-system'), allowsSkips: true },
+  newUnit('package', 1, 'test-package'),
+  newUnit('upgrade/last-release', 3, 'test', '-t', lastRelease, '--runTestsByPath', upgradeSuite),
+  newUnit('upgrade/older-formats', 7, 'test', '-t', olderFormats, '--runTestsByPath', upgradeSuite),
+  newUnit('tutorials/machine', 12, 'test', '--runTestsByPath', tutorialSuite),
+  newUnit('compose', 4, 'test-containers'),
   // The tutorial's first command creates a cluster, and its last command deletes it, so it cannot share one.
-  newUnit('tutorials/kind', 20, 'test-cluster', "^the developer's tutorial"),
-  newUnit('restore-on-kind', 10, 'test-cluster', '^persistence: emptied servers'),
+  newUnit('tutorials/kind', 10, 'test-cluster', "^the developer's tutorial"),
+  newUnit('restore-on-kind', 3, 'test-cluster', '^persistence: emptied servers'),
 ];

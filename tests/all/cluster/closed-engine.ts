@@ -12,6 +12,7 @@ import { waitUntil } from '../../system/e2e/wait-until.js';
 import {
   cacheFolder,
   downloadNpmPackages,
+  provideLastRelease,
   downloadPrograms,
   pullOfficialImages,
   unlessCached,
@@ -46,7 +47,8 @@ export async function withClosedEngine(onlyStandIns: boolean, work: () => Promis
   const npmServer = [
     process.execPath,
     path.join(root, 'dist/tests/all/cluster/npm-server/main.js'),
-    downloadNpmPackages(),
+    downloadNpmPackages('npm', root),
+    downloadNpmPackages('npm-of-last-release', provideLastRelease()),
   ];
   const origin = !onlyStandIns && pullOfficialImages() ? 'official' : 'stand-ins';
   fillRunFolder();

@@ -1,10 +1,12 @@
 // Everything that needs a way out. It runs before the engine starts, and fills a cache that all checkouts share.
 import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { hashFiles } from '#bootstrap/shared/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { root } from '../../system/chart/tools.js';
+import { buildRelease } from '../../system/releases/build-release.js';
+import { lastRelease } from '../../system/releases/read-surface.js';
 import { engineFolder } from '../containers/engine.js';
 import { installPackages, run, works } from '../containers/run.js';
 
@@ -32,12 +34,17 @@ export function downloadPrograms(lock: number): void {
   });
 }
 
-/** @returns the folder from which npm-server serves the packages */
-export function downloadNpmPackages(): string {
-  const folder = path.join(cacheFolder, 'npm');
-  unlessCached('npm', hashFiles(['package-lock.json']), () => {
+/** Builds the last release, which installs packages of its own. The build stays for later runs. @returns its folder */
+export function provideLastRelease(): string {
+  return buildRelease(lastRelease, process.env['TRISTATE_RELEASES'] ?? path.join(engineFolder, 'releases'));
+}
+
+/** @returns the folder from which npm-server serves the packages of this checkout */
+export function downloadNpmPackages(name: string, checkout: string): string {
+  const folder = path.join(cacheFolder, name);
+  unlessCached(name, hash('sha256', readFileSync(path.join(checkout, 'package-lock.json'))), () => {
     for (const file of ['package.json', 'package-lock.json'])
-      cpSync(path.join(root, file), path.join(folder, file));
+      cpSync(path.join(checkout, file), path.join(folder, file));
     const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
     run('npm', ['ci', ...options, '--prefix', folder, '--cache', path.join(folder, 'cache')]);
     rmSync(path.join(folder, 'node_modules'), { recursive: true });

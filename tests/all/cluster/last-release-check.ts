@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { buildRelease } from '../../system/releases/build-release.js';
 import { lastRelease } from '../../system/releases/read-surface.js';
-import { engineFolder } from '../containers/engine.js';
 import { withBackupFolder } from './backup-checks.js';
 import { skippedOnForeignNodes, type Target } from './check.js';
 import { helm, kubectl, pollLater, run, tristate } from './commands.js';
 import { moveCommand } from './guide-commands.js';
+import { provideLastRelease } from './downloads.js';
 import { provideImage } from './local-cluster.js';
 import { openCustomer, orderDuring } from './order-during.js';
 import { deleteByForce } from './persistence-check.js';
@@ -22,11 +21,7 @@ const deadlineMs = 300_000;
 export async function upgradeLastRelease({ kindCluster }: Target): Promise<string> {
   if (kindCluster === undefined) return skippedOnForeignNodes;
   await uninstall();
-  // The build stays for later runs.
-  const checkout = buildRelease(
-    lastRelease,
-    process.env['TRISTATE_RELEASES'] ?? path.join(engineFolder, 'releases'),
-  );
+  const checkout = provideLastRelease();
   await provideImage(kindCluster, `tristate:${lastRelease}`, checkout);
   const values = `image.tag=${lastRelease},persistence.enabled=false`;
   await installRelease(path.join(checkout, 'charts/tristate'), '--set', values);

@@ -36,7 +36,9 @@ function dockerfileForOutput(checkout: string): string {
   const complete = readFileSync(path.join(checkout, 'Dockerfile'), 'utf8');
   const shortened = complete
     .replace(/^FROM .* AS build\n[^]*?(?=^FROM )/m, '')
-    .replace('--from=build /app/dist/image', 'dist/image');
+    .replace('--from=build /app/dist/image', 'dist/image')
+    // The engine has only the present base image, which also runs an earlier release.
+    .replaceAll(/node:\d+-bookworm-slim/g, 'node:26-bookworm-slim');
   assert.ok(!shortened.includes('build.mjs') && shortened.includes('COPY dist/image'));
   return shortened;
 }

@@ -1,4 +1,4 @@
-// Stands in for npm's registry in the closed network. Its argument is a folder with a package-lock.json, and with the
+// Stands in for npm's registry in the closed network. Each argument is a folder with a package-lock.json, and with the
 // cache that `npm ci` has filled from that file.
 import { createReadStream, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -11,18 +11,21 @@ interface LockedPackage {
 }
 
 const port = 4873;
-const [folder = '.'] = process.argv.slice(2);
-const lock = JSON.parse(readFileSync(path.join(folder, 'package-lock.json'), 'utf8')) as {
-  packages: Record<string, LockedPackage>;
-};
-const packages = Object.entries(lock.packages).flatMap(([place, { integrity, ...locked }]) => {
-  const name = locked.name ?? place.replace(/.*node_modules\//, '');
-  const tarball = `/${name}/-/${path.basename(name)}-${locked.version}.tgz`;
-  return integrity === undefined ? [] : { ...locked, name, integrity, tarball };
+const packages = process.argv.slice(2).flatMap((folder) => {
+  const lock = JSON.parse(readFileSync(path.join(folder, 'package-lock.json'), 'utf8')) as {
+    packages: Record<string, LockedPackage>;
+  };
+  return Object.entries(lock.packages).flatMap(([place, { integrity, ...locked }]) => {
+    const name = locked.name ?? place.replace(/.*node_modules\//, '');
+    const tarball = `/${name}/-/${path.basename(name)}-${locked.version}.tgz`;
+    return integrity === undefined
+      ? []
+      : { ...locked, name, integrity, tarball, file: findInCache(folder, integrity) };
+  });
 });
 
 /** npm's cache names each file by the hash of its content. */
-function findInCache(integrity: string): string {
+function findInCache(folder: string, integrity: string): string {
   const [algorithm = '', base64 = ''] = integrity.split('-');
   const hash = Buffer.from(base64, 'base64').toString('hex');
   const parts = [hash.slice(0, 2), hash.slice(2, 4), hash.slice(4)];
@@ -33,14 +36,14 @@ createServer(({ url = '', headers }, response) => {
   const wanted = url.replace(/%2f/i, '/');
   const download = packages.find(({ tarball }) => tarball === wanted);
   if (download !== undefined) {
-    createReadStream(findInCache(download.integrity))
+    createReadStream(download.file)
       .on('error', () => response.writeHead(404).end())
       .pipe(response);
     return;
   }
   const versions = packages
     .filter(({ name }) => `/${name}` === wanted)
-    .map(({ integrity, tarball, ...locked }) => [
+    .map(({ integrity, tarball, file: _file, ...locked }) => [
       locked.version,
       { ...locked, dist: { integrity, tarball: `http://${headers.host}${tarball}` } },
     ]);

@@ -67,8 +67,10 @@ export function restoreAfterKill(...options: string[]): Promise<string> {
     await uninstall();
     await installRelease(chartFolder, ...options);
     const url = await findUrl();
-    const buyer = await openCustomer(url, { usesSession: false });
-    const requireOrders = await backUpUnderOrders(await openCustomer(url, { usesSession: false }));
+    // Stage 9 has no coordinator, so only the customer's retry finishes an order that has timed out.
+    const habits = { usesSession: false, whilePending: 'resend' } as const;
+    const buyer = await openCustomer(url, habits);
+    const requireOrders = await backUpUnderOrders(await openCustomer(url, habits));
     await buyer.during(
       async () => {
         await interruptCommand(restoreCommand(), '✓ stop the servers');

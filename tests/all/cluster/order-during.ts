@@ -8,10 +8,14 @@ import { TestCustomer } from '../../support/customer/test-customer.js';
  */
 export function openCustomer(
   url: string | (() => string),
-  { usesSession = true } = {},
+  {
+    usesSession = true,
+    whilePending = 'poll',
+  }: { usesSession?: boolean; whilePending?: 'poll' | 'resend' } = {},
 ): Promise<TestCustomer> {
   return TestCustomer.open(url, {
     usesSession,
+    whilePending,
     checksStock: false,
     answerTimeoutMs: 15_000,
     deadlineMs: 300_000,

@@ -24,7 +24,7 @@ const changesNoShop = [
   // These start temporary shops, or need no shop.
   /^npx tristate (run (?!watch)|balance compare --backend)|^npm run bench /,
   /^(export |\w+=\S+$|for .*; do$|done$|git pull$|npm config |micromamba create |wrk |k6 run )/,
-  /^curl -H "[^"]+" \S+$|^docker compose exec -T \S+ cat /,
+  /^curl -H "[^"]+" \S+$|^\(umask 077; docker compose exec -T \S+ cat /,
 ];
 const changesShop = (line: string): boolean => !changesNoShop.some((pattern) => pattern.test(line));
 

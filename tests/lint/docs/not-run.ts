@@ -87,9 +87,5 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, Entry>>>> =
     'On one machine': [3, gitPull('e2e/on-demand/upgrade')],
     'In Kubernetes': [2, ownFile],
     'Under Compose': [2, gitPull('tests/all/containers/upgrade-check.ts')],
-    'Secrets of your own': [
-      1,
-      'It needs the Secrets of an old release. chart/keys runs its script from the page, without a cluster.',
-    ],
   },
 };

@@ -42,7 +42,7 @@ describe('a canary in the chart', () => {
   );
 
   it('runs the new image by the documented options, whatever an earlier canary has left', () => {
-    const page = readFileSync(`${root}/docs/guide/judge-a-release.md`, 'utf8');
+    const page = readFileSync(`${root}/docs/reference/kubernetes.md`, 'utf8');
     const start = /as a canary \| `--set (\S+)`/.exec(page)[1].replace('IMAGE', 'shop:next');
     const leftOver = ['-f', `${chartFolder}/${wrong}`, '--set', 'services.account.canary.replicas=0'];
     const { output } = helm('template', 'tristate', chartFolder, ...leftOver, '--set', start);

@@ -173,7 +173,7 @@ it("the upgrade guide's command gives a user's Secret the present names, with th
       key === 'callers.json' ? btoa(former(atob(value))) : value,
     ]),
   );
-  const guide = readFileSync(path.join(root, 'docs/guide/upgrading.md'), 'utf8');
+  const guide = readFileSync(path.join(root, 'docs/reference/older-releases.md'), 'utf8');
   const script = /kubectl get secret .* node --eval '([^']+)'/.exec(guide)?.[1] ?? '';
   const input = JSON.stringify({ items: [{ data }] });
   const [renamed] = JSON.parse(

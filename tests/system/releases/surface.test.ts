@@ -14,9 +14,7 @@ it('keeps each public name of the last release, or names its successor in upgrad
 });
 
 it('does not take a successor for a removed name', () => {
-  expect(withoutAnnounced(['command lab load --rate', 'command load --rate'])).toEqual([
-    'command load --rate',
-  ]);
+  expect(withoutAnnounced(['.members[].inRush', '.members[].overloaded'])).toEqual(['.members[].overloaded']);
 });
 
 it('has a public module for each class that the guide offers for injection', () => {

@@ -15,6 +15,7 @@ import { OwnRun } from '#launcher/shop/own-run.js';
 import { findMissingData, makeDataFolder } from '#launcher/state/data-folder.js';
 import { finishReplacement, readDataFiles, replaceData } from '#launcher/state/replace-data.js';
 import { findLiveRun, readRunRecord } from '#launcher/state/run-record.js';
+import { lockForRestore } from '#launcher/state/shop-lock.js';
 import {
   dataFolderOf,
   findStateFolder,
@@ -69,6 +70,8 @@ export async function restoreOnMachine(
   const words = chooseUpWords(backup, found);
   const copies = 1 + (await checkUpWords(words, backup));
   const state = found && readRunRecord(found) ? found : openStopped(path);
+  using cleanup = new DisposableStack();
+  cleanup.defer(lockForRestore(state));
   const dataFolder = dataFolderOf(state);
   await removeUnpacked(ownShell(shell.name), dataFolder);
   await requireSpace(

@@ -14,10 +14,10 @@ interface ShopUser extends ProcessId {
 
 const pathOf = (state: StateFolder): string => join(state.path, 'lab.json');
 
-/** Another lab or load test runs on the shop. Both would measure the faults and the load of the other. */
+/** Another command has reserved the shop. Two labs or load tests would measure each other's faults and load. */
 export class ShopInUse extends Failure {
   constructor(
-    /** Name of the other lab. */
+    /** Name of the other command or lab. */
     readonly run: string,
     readonly pid: number,
   ) {
@@ -32,7 +32,20 @@ export class ShopInUse extends Failure {
  * @throws ShopInUse
  */
 export function lockShop(state: StateFolder, run: string): () => void {
-  const path = pathOf(state);
+  return lock(pathOf(state), run);
+}
+
+/**
+ * Reserves a state folder for one restore. This lock has a file of its own, because the restore stops the shop, which
+ * ends the holder of `lockShop`.
+ * @returns the function that releases it
+ * @throws ShopInUse
+ */
+export function lockForRestore(state: StateFolder): () => void {
+  return lock(join(state.path, 'restore.json'), 'restore');
+}
+
+function lock(path: string, run: string): () => void {
   const own = `${path}.${process.pid}`;
   writeJson(own, { run, ...ownProcessId() } satisfies ShopUser);
   try {

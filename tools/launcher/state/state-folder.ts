@@ -55,7 +55,7 @@ export interface StateFolder {
 
 const ownEntries = [
   ...['logs', 'runs', 'secrets', 'admin-token', 'run.json', 'cluster.json', 'lab.json'],
-  'identity.json',
+  ...['restore.json', 'identity.json'],
 ];
 
 /**

@@ -12,7 +12,15 @@ import { mebibytes } from './backup.js';
 import type { BackupWriter } from './backup-file.js';
 import { pauseOrders, type Gates } from './pause-orders.js';
 import { bash, type Shell, type Words } from './shell.js';
-import { listDatabases, Session, sqlOfServer, type RunningServer } from './sql.js';
+import {
+  countOrders,
+  joinCounts,
+  listDatabases,
+  Session,
+  sqlOfServer,
+  type OrderCounts,
+  type RunningServer,
+} from './sql.js';
 
 export interface RunningCluster {
   readonly name: string;
@@ -85,6 +93,10 @@ class ClusterCopy {
         `${shell.name} has written more log than it keeps for a backup. Try again with less load.`,
       );
   }
+}
+
+export async function countOrdersOf(clusters: readonly RunningCluster[]): Promise<OrderCounts> {
+  return joinCounts(await Promise.all(clusters.map(({ primary }) => countOrders(sqlOfServer(primary)))));
 }
 
 /** @returns for how many ms the orders were paused; 0 if they needed no pause */

@@ -17,10 +17,13 @@ import { Failure } from '#client/failure.js';
 import { findProcess } from '#launcher/system/process-table.js';
 import type { Backup } from './backup.js';
 import { BackupWriter, kindOfFile, readBackupFile, type Manifest } from './backup-file.js';
+import type { OrderCounts } from './sql.js';
 
 /** A shop that can be backed up. */
 export interface BackupSource {
   readonly facts: Omit<Manifest, 'version' | 'createdAt' | 'archives'>;
+  /** Absent for a stopped shop, whose folders a count would change. */
+  readonly countOrders?: (() => Promise<OrderCounts>) | undefined;
   /** Adds the archives. @returns for how many ms the orders were paused */
   readonly copy: (writer: BackupWriter, progress: Progress) => Promise<number>;
 }

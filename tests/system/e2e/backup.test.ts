@@ -14,6 +14,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { replacementOf } from '#launcher/state/replace-data.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
+import { lockForRestore } from '#launcher/state/shop-lock.js';
 import { dataFolderOf, findStateFolder } from '#launcher/state/state-folder.js';
 import { commandsOfManual } from '../../support/manual-commands.js';
 import { newTempFolder } from '../../support/run/temp-folder.js';
@@ -66,7 +67,7 @@ async function expectRefusal(args, text, variables?) {
 it('restores into the same shop only after a confirmation, can undo that, and restores into a second shop', async () => {
   await shop.start();
   const hasFirst = await order(shop);
-  await backUp(shop, file);
+  expect((await backUp(shop, file)).orders).toBe(1);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   const hasSecond = await order(shop);
 
@@ -105,6 +106,9 @@ it('refuses wrong files and places before it changes anything, and damages no ea
   await expectRefusal(restoreArguments(shop, shop.stateFolder, '--yes'), 'belongs to a running shop');
   await expectRefusal(backupArguments(shop, wrong), 'Choose another name');
   await expectRefusal(['backup', file], 'TRISTATE_URL names a shop', { TRISTATE_URL: shop.url });
+  const endOtherRestore = lockForRestore(findStateFolder(shop.stateFolder));
+  await expectRefusal(restoreArguments(shop, file, '--yes'), '`restore` runs on this shop');
+  endOtherRestore();
   expect(await shop.pids()).toEqual(pids);
 
   await interruptAt(backupArguments(shop, file), '✓ copy postgres', 'SIGKILL');

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path/posix';
 import { Failure } from '#client/failure.js';
 import { groupByCluster, serverName } from '#contract/database/cluster-names.js';
 import { replicatorRole } from '#database/postgres/replication-names.js';
-import { copyClusters } from '../copy-clusters.js';
+import { copyClusters, countOrdersOf } from '../copy-clusters.js';
 import type { Gates } from '../pause-orders.js';
 import { bash, type Shell } from '../shell.js';
 import { sqlOfServer, type RunningServer } from '../sql.js';
@@ -100,6 +100,7 @@ export async function findContainerSource({
       postgresMajor: setUps[0]?.major ?? 0,
       databases: setUps.flatMap((one) => one.databases),
     },
+    countOrders: () => countOrdersOf(clusters),
     copy: async (writer, progress) => {
       const pausedMs = await copyClusters(writer, { stage, clusters, findGates }, progress);
       if ((await findPrimaries()).every(({ primary }, index) => primary === clusters[index]?.primary))

@@ -9,7 +9,7 @@ import { readDataFiles } from '#launcher/state/replace-data.js';
 import { findLiveRun, readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
 import { dataFolderOf, findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import { mebibytes } from '../backup.js';
-import { copyClusters } from '../copy-clusters.js';
+import { copyClusters, countOrdersOf } from '../copy-clusters.js';
 import { needsNoGate, type Gates } from '../pause-orders.js';
 import type { BackupSource } from '../write-backup.js';
 import { archiveOfStopped } from './backup-folder.js';
@@ -43,6 +43,7 @@ export function findMachineSource(path: string): BackupSource {
   const stage = stageOf(readUpWords(files));
   return {
     facts: { place: 'machine', stage, postgresMajor: first.major, files },
+    countOrders: running.length === 0 ? undefined : () => countOrdersOf(running),
     copy: async (writer, progress) => {
       const before = stopped.map(readControlFile);
       for (const cluster of stopped)

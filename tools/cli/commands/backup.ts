@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { mebibytes } from '#backup/backup.js';
 import { findContainerSource } from '#backup/containers/container-shop.js';
 import { findMachineSource } from '#backup/machine/backup-source.js';
+import { describeOrders, sumOf } from '#backup/sql.js';
 import { checkTarget, writeBackup, type BackupSource } from '#backup/write-backup.js';
 import { newProgress } from '#bootstrap/shared/progress.mjs';
 import { addPlaceOptions, findPlace, type Place, type PlaceOptions } from '../backup-place.js';
@@ -26,6 +27,8 @@ async function backUp(file: string, { json }: PlaceOptions, command: Command): P
   await checkTarget(file);
   const progress = newProgress({ stream: process.stderr });
   const source = await findSource(await findPlace(command));
+  // A shop that cannot count its orders needs a backup all the more.
+  const orders = await source.countOrders?.().catch(() => undefined);
   const { backup, bytes, pausedMs, earlierFile } = await writeBackup(file, source, progress);
   const { stage, createdAt, postgresMajor } = backup;
   if (json)
@@ -35,11 +38,13 @@ async function backUp(file: string, { json }: PlaceOptions, command: Command): P
       stage,
       createdAt,
       postgresMajor,
+      orders: orders && sumOf(orders),
       pausedMs: Math.round(pausedMs),
       earlierFile,
     });
   const lines = [
     `\n${file} has the shop of stage ${stage}, in ${mebibytes(bytes)}. It contains password hashes, so keep it private.`,
+    ...(orders === undefined ? [] : [`The shop had ${describeOrders(orders)} when the backup began.`]),
     ...(pausedMs > 0
       ? [`Requests waited for ${Math.ceil(pausedMs)} ms, so that no order is half done in it.`]
       : []),

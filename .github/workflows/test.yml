@@ -50,6 +50,6 @@ jobs:
           cluster_name: tristate
           # With one node, the check that drains a node would be skipped.
           config: deploy/kind/two-workers.yaml
-      - run: docker build --tag tristate:0.9.0 .
-      - run: kind load docker-image tristate:0.9.0 --name tristate
+      - run: docker build --tag tristate:0.10.0 .
+      - run: kind load docker-image tristate:0.10.0 --name tristate
       - run: npm run test:cluster -- --context kind-tristate --disposable

@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.9.0
-appVersion: 0.9.0
+version: 0.10.0
+appVersion: 0.10.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.9.0
+      image: tristate:0.10.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18
@@ -22,13 +22,13 @@ annotations:
     - name: nginx
       image: nginx:1.30
   artifacthub.io/changes: |
-    - kind: changed
-      description: Each commit waits for a replica by default (postgres.synchronous is flush).
-    - kind: changed
-      description: A new release keeps its data on volumes, and needs a StorageClass.
     - kind: added
-      description: PostgreSQL servers that had data refuse to start empty, and backup.sh saves and restores a cluster.
+      description: The commands tristate backup and tristate restore replace backup.sh.
+    - kind: changed
+      description: A change of the stage carries the data along, and is refused where it cannot.
+    - kind: changed
+      description: An upgrade that would replace the only pod with the data is refused.
+    - kind: changed
+      description: The image is built on Node 26.
     - kind: security
-      description: The protocols 3pc and none need the admin token, unless orders.allowUnsafeProtocols is true.
-    - kind: removed
-      description: Former names of values are refused. The upgrade guide lists their successors.
+      description: A Secret of your own needs a password for Redis, and failed log-ins are limited.

@@ -14,10 +14,7 @@ import { benchLoadTester } from './load-tester/load-tester-bench.js';
 import { benchOrders } from './order/order-bench.js';
 import { addRoundOptions, addTimeOptions, caseNames } from './order/order-options.js';
 import { benchFirstStart } from './release/first-start-bench.js';
-import { benchQuiet, quietTable } from './release/quiet-bench.js';
 import { benchReload } from './release/reload-bench.js';
-import { benchStall } from './release/stall-bench.js';
-import { stallTable } from './release/stall-result.js';
 import { commitReport } from './report/commit-report.js';
 import { failoverTable, loadTesterTable, scheduleTable, storeTable } from './report/component-reports.js';
 import { dbosTable } from './report/dbos-report.js';
@@ -181,17 +178,4 @@ function addReleaseBenches(program: Command): void {
     .description('a saved line in account under `npm run dev`, beside the last release')
     .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)
     .action(benchAction('reload', benchReload, reloadTable));
-  addBench('quiet', 3)
-    .description('statements and CPU time of an idle shop, beside the last release')
-    .action(benchAction('quiet', benchQuiet, quietTable));
-  addBench('stall', 3)
-    .description('recovery of the order rate after a small primary has stalled, beside the last release')
-    .option(
-      '--stages <numbers>',
-      'stages of the shop',
-      (text) => text.split(',').map(wholeNumber(4, 10)),
-      [10],
-    )
-    .option('--millicores <number>', 'CPU of each database server', wholeNumber(50, 999), 200)
-    .action(benchAction('stall', benchStall, stallTable));
 }

@@ -70,7 +70,7 @@ async function measure(shop: StartedShop, options: IdleOptions, progress: Progre
 }
 
 /** Milliseconds of CPU time a second. */
-export async function measureCpu({ processes }: ShopStatus, seconds: number): Promise<Column> {
+async function measureCpu({ processes }: ShopStatus, seconds: number): Promise<Column> {
   const before = readCpuSeconds(processes);
   await delay(seconds * 1000);
   const { launcher = 0, ...children } = cpuSecondsBetween(before, readCpuSeconds(processes));

@@ -9,47 +9,35 @@ import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { inspectShop, type ShopStatus } from '#launcher/shop/inspect-shop.js';
 import { repositoryRoot } from '#launcher/repository.js';
-import { findLiveRun, type RunRecord } from '#launcher/state/run-record.js';
-import { openStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
+import { findLiveRun } from '#launcher/state/run-record.js';
+import { openStateFolder } from '#launcher/state/state-folder.js';
 import { BenchShop, removeShopWhenOrphaned } from '../shop/bench-shop.js';
 
 const startMs = 180_000;
 
 export interface StartedShop {
-  /** From the call of `npm start` until the shop was ready. */
-  readonly startSeconds: number;
-  readonly url: string;
-  readonly state: StateFolder;
-  readonly record: RunRecord;
   status(): Promise<ShopStatus>;
   /** Runs a command of `tristate` against this shop. @returns its output, also after a failure */
   command(...args: string[]): Promise<string>;
 }
 
-/**
- * Lends a shop to `work` that runs as with `npm start`: with a launcher of its own, and with the console.
- * @param builds the checkouts that run the shop and the commands
- * @param flags further options of `npm start`
- */
+/** Lends a shop to `work` that runs as with `npm start`: with a launcher of its own, and with the console. */
 export async function withStartedShop<Result>(
   progress: Progress,
   work: (shop: StartedShop) => Promise<Result>,
-  builds = { shop: repositoryRoot, commands: repositoryRoot },
-  flags: readonly string[] = [],
 ): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), 'tristate-bench-'));
   const state = openStateFolder(folder);
   const watcher = removeShopWhenOrphaned(folder);
   const command = (...args: string[]): Promise<string> => {
-    const line = [join(builds.commands, 'bootstrap/cli.mjs'), ...args, '--state', folder];
+    const line = [join(repositoryRoot, 'bootstrap/cli.mjs'), ...args, '--state', folder];
     return new Promise((resolve) =>
       execFile(process.execPath, line, (_, out, errors) => resolve(out || errors)),
     );
   };
   const port = await BenchShop.findPort();
-  const options = ['--state', folder, '--port', String(port), ...flags];
-  const beganAtMs = performance.now();
-  const launcher = spawn(process.execPath, [join(builds.shop, 'bootstrap/start.mjs'), ...options], {
+  const options = ['--state', folder, '--port', String(port)];
+  const launcher = spawn(process.execPath, [join(repositoryRoot, 'bootstrap/start.mjs'), ...options], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const ended = once(launcher, 'exit');
@@ -61,16 +49,7 @@ export async function withStartedShop<Result>(
     );
     const record = findLiveRun(state);
     if (record?.phase !== 'ready') throw new Failure('The shop did not start. `npm start` shows the cause.');
-    const startSeconds = (performance.now() - beganAtMs) / 1_000;
-    const url = `http://127.0.0.1:${port}`;
-    return await work({
-      startSeconds,
-      url,
-      state,
-      record,
-      status: () => inspectShop(state, record),
-      command,
-    });
+    return await work({ status: () => inspectShop(state, record), command });
   } finally {
     launcher.kill('SIGINT');
     await progress.step('stop', () => ended);

@@ -3,7 +3,7 @@ import {
   describeMachineOf,
   describeRounds,
   gridOf,
-  spread,
+  spreadOfRatios,
   sumOf,
   valuesOf,
   warnOfAnswers,
@@ -59,13 +59,11 @@ export function commitReport(result: CommitBenchResult): Report {
   ];
 }
 
-/** A case that rejects many orders confirms the other orders in bursts, which a short round can miss. */
 function warnOfRejections(row: Row): string {
   const all = sumOf(row.rounds.flatMap(({ statuses }) => Object.values(statuses)));
   const rejected = sumOf(row.rounds.map(({ statuses }) => statuses[409] ?? 0));
   if (rejected < 0.1 * all) return '';
-  const rates = spread(valuesOf(row.rounds, 'ordersPerSecond'));
-  return ` In the row "${nameOf(row)}", ${Math.round((100 * rejected) / all)} % of the orders were rejected. Its rate of ${rates} orders a second varies too much for a ratio to be precise.`;
+  return ` In the row "${nameOf(row)}", ${Math.round((100 * rejected) / all)} % of the orders were rejected.`;
 }
 
 /** Has only the rows with the most clients, where the protocols differ most. */
@@ -77,12 +75,13 @@ export function commitTable(result: CommitBenchResult): Table {
     const saga = cases.find(
       (one) => one.case === 'saga' && one.skew === 'spread' && one.clients === figures.clients,
     );
-    return saga ? (figures[figure] / saga[figure]).toFixed(2) : '';
+    if (saga === figures) return '1';
+    return saga ? spreadOfRatios(valuesOf(figures.rounds, figure), valuesOf(saga.rounds, figure)) : '';
   };
   return {
     method:
       'Orders for random products, and all for one product. Rate and latency are relative to the batched saga with random ' +
-      'products and as many clients. The last three columns count for each order, with the minimum of the published ' +
+      'products and as many clients. Rows whose ranges overlap do not differ. The last three columns count for each order, with the minimum of the published ' +
       'protocol for a single order in brackets. The minimum of flushes includes one flush for the insert of the order. ' +
       'Concurrent orders share writes and flushes. ' +
       describeRounds(cases[0]?.rounds.length ?? 0, result) +

@@ -3,18 +3,20 @@ import { median } from '#load/median.js';
 import type { FailoverResult } from '../failover/failover-bench.js';
 import type { LoadTesterResult } from '../load-tester/load-tester-result.js';
 import type { StoreBenchResult } from '../store/store-bench.js';
-import { spread, sumOf, tableOf, valuesOf, type Table } from './section.js';
+import { spread, spreadOfRatios, sumOf, tableOf, valuesOf, type Table } from './section.js';
 
 export function storeTable({ rows, writeGapMs }: StoreBenchResult): Table {
   const method =
-    'Three members of the replicated store and three of etcd get the same load in turn. Figures are medians. ' +
-    `From the kill of the leader to the next write, the store takes ${whole(writeGapMs.store)} ms and etcd ${whole(writeGapMs.etcd)} ms.`;
+    'Three members of the replicated store and three of etcd get the same load in turn. ' +
+    `Medians of ${writeGapMs.store.length} rounds; each ratio is taken within a round. ` +
+    `From the kill of the leader to the next write, the store takes ${spread(writeGapMs.store, { unit: ' ms' })} and etcd ${spread(writeGapMs.etcd, { unit: ' ms' })}.`;
   return tableOf(method, rows, {
     load: ({ name }) => name,
-    'store/s': ({ store }) => whole(store.perSecond),
-    'etcd/s': ({ etcd }) => whole(etcd.perSecond),
-    ratio: ({ store, etcd }) => (store.perSecond / etcd.perSecond).toFixed(2),
-    'p99 ms, store / etcd': ({ store, etcd }) => `${store.p99Ms.toFixed(1)} / ${etcd.p99Ms.toFixed(1)}`,
+    'etcd/s': ({ etcd }) => whole(median(valuesOf(etcd, 'perSecond'))),
+    'rate, store ÷ etcd': ({ store, etcd }) =>
+      spreadOfRatios(valuesOf(store, 'perSecond'), valuesOf(etcd, 'perSecond')),
+    'p99, store ÷ etcd': ({ store, etcd }) =>
+      spreadOfRatios(valuesOf(store, 'p99Ms'), valuesOf(etcd, 'p99Ms')),
   });
 }
 

@@ -13,12 +13,10 @@ export function renderHeadlines(sections: readonly Section[]): string[] {
     return `**${number}**`;
   };
   const gainOf = (step: string): string => figure('Steps', step, 'after ÷ before');
-  const ordersOf = (shop: string, clients: number): string =>
-    figure('Orders', `${shop} | ${clients}`, 'orders/s');
   return [
     `Without batching on either side, the services of stage 10 [sell](#steps) ${gainOf('large-machine')} times the orders of the single process of stage 1.`,
-    `With one client, stage 10 [confirms](#orders) ${ordersOf('saga (stage 10)', 1)} orders a second, and the single process ${ordersOf('local (stage 1)', 1)}.`,
-    `With 64 clients, stage 10 [confirms](#orders) ${ordersOf('saga (stage 10)', 64)} orders a second in batches, and the single process, which has no batches, confirms ${ordersOf('local (stage 1)', 64)}.`,
+    `With 16 clients, the saga [confirms](#saga-beside-dbos) ${figure('Saga beside DBOS', '16', 'rate, saga ÷ DBOS')} times the orders of the same workflow in DBOS. Without its batches, it confirms ${figure('Saga beside DBOS', '16, no batching', 'rate, saga ÷ DBOS')} times as many.`,
+    `A catalogue of 5,000 cached products [is read](#cached-reads) at ${figure('Cached reads', '5000', 'rate ÷ plain Nest')} times the rate of a plain Nest service.`,
     `With 64 clients, two-phase commit [reaches](#commit-protocols) ${figure('Commit protocols', '2pc | 64', 'rate ÷ saga')} times the order rate of the saga, whose statements can be batched.`,
     `Three instances [serve](#steps) ${gainOf('instances')} times the requests of one instance, while the database has room.`,
     `Two replicas [let](#steps) an overloaded database serve ${gainOf('replicas')} times the reads.`,

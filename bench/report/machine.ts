@@ -11,8 +11,8 @@ import { repositoryRoot } from '#launcher/repository.js';
 export interface Machine {
   readonly date: string;
   readonly commit: string;
-  /** The version of Tristate that was measured. Absent in older result files. */
-  readonly version?: string;
+  /** The version of Tristate that was measured. */
+  readonly version: string;
   readonly cpu: string;
   readonly cores: number;
   readonly memoryGiB: number;

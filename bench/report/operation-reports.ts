@@ -6,8 +6,9 @@ import type { Comparison } from '../release/versions.js';
 import type { VerifyBenchResult } from '../verify/verify-result.js';
 import { spread, sumOf, tableOf, valuesOf, type Table } from './section.js';
 
+const keyOf = ({ from, to, pastOrders }: EvolveCase): string => [from, to, pastOrders].join();
+
 export function evolveTable({ requestsPerSecond, cases }: EvolveBenchResult): Table {
-  const keyOf = ({ from, to, pastOrders }: EvolveCase): string => [from, to, pastOrders].join();
   const distinctCases = new Map(cases.map((one) => [keyOf(one), one]));
   const rows = [...distinctCases].map(([key, one]) => ({
     ...one,
@@ -26,6 +27,13 @@ export function evolveTable({ requestsPerSecond, cases }: EvolveBenchResult): Ta
     'failed requests': ({ runs }) =>
       `${whole(sumOf(valuesOf(runs, 'failedRequests')))} of ${whole(sumOf(valuesOf(runs, 'requests')))}`,
   });
+}
+
+/** A published figure is the median of at least three runs. */
+export function repeatedEvolveTable(result: EvolveBenchResult): Table {
+  const isRepeated = (one: EvolveCase): boolean =>
+    result.cases.filter((run) => keyOf(run) === keyOf(one)).length >= 3;
+  return evolveTable({ ...result, cases: result.cases.filter(isRepeated) });
 }
 
 export function verifyTable({ stage, orders, days, cases }: VerifyBenchResult): Table {
@@ -65,34 +73,4 @@ export function describeReload(stage: number): string {
 export function reloadTable(result: ReloadResult): Table {
   const method = `${describeReload(result.stage)} The versions run one after the other, each with all its saves in one shop`;
   return secondsTable(method, result);
-}
-
-/**
- * Returns the renderer for a benchmark that compares this checkout with the last release.
- * @param figures the label of each row, and the function that reads its figure from one measurement
- */
-export function comparisonTable<Figure>(
-  figures: Readonly<Record<string, (measured: Figure) => number>>,
-): (result: Comparison<Figure>) => Table {
-  return ({ release, rounds }) => {
-    const method = `This checkout and the release ${release} are measured alternately; median and range of ${rounds.length} rounds. Each ratio is taken within a round.`;
-    return tableOf(method, Object.entries(figures), {
-      figure: ([label]) => label,
-      release: ([, read]) =>
-        spread(
-          rounds.map(({ former }) => read(former)),
-          { digits: 1 },
-        ),
-      'this checkout': ([, read]) =>
-        spread(
-          rounds.map(({ current }) => read(current)),
-          { digits: 1 },
-        ),
-      ratio: ([, read]) =>
-        spread(
-          rounds.map(({ former, current }) => read(current) / read(former)),
-          { digits: 2 },
-        ),
-    });
-  };
 }

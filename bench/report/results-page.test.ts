@@ -19,6 +19,7 @@ const round = (ordersPerSecond: number, limitPerSecond: number) => ({
 const machine = {
   date: '2026-01-02T03:04:05.000Z',
   commit: 'abc1234',
+  version: '1.2.3',
   cpu: 'a CPU',
   cores: 2,
   memoryGiB: 4,
@@ -38,20 +39,20 @@ test('the page has the medians of a benchmark, its machine, and the command for 
     [],
   );
   expect(page).toContain('| saga (stage 10) | 16 | 450 | 3.2 | 9.9 | 1000 | 0.30 (0.25 to 0.50) | 0.45 |');
-  expect(page).toContain('`npm run bench -- order`; 2026-01-02; [machine A](#machines)\n');
+  expect(page).toContain('`npm run bench -- order`; Tristate 1.2.3; 2026-01-02; [machine A](#machines)\n');
   expect(page).toContain('- A: a CPU, 2 cores, 4 GiB; node 20.19.0\n');
   expect(page).toContain('Not measured yet: `npm run bench -- store`.');
 });
 
 test('a headline follows its table, and a missing table stops the page', () => {
-  const withRate = (rate: string) =>
+  const withMemory = (memory: string) =>
     readSections().map((section) => {
-      if (section.title !== 'Orders' || section.measured === undefined) return section;
-      const rows = section.measured.rows.map((row) => row.with(2, row[1] === '64' ? rate : '1'));
+      if (section.title !== 'Idle shop' || section.measured === undefined) return section;
+      const rows = section.measured.rows.map((row) => row.with(3, memory));
       return { ...section, measured: { ...section.measured, rows } };
     });
-  expect(renderHeadlines(withRate('1,234 (1 to 2)')).join('\n')).toContain('**1,234** orders a second');
-  expect(() => renderHeadlines(withRate(''))).toThrow('"Orders" has no number in row "saga (stage 10) | 64"');
+  expect(renderHeadlines(withMemory('1,234 (1 to 2)')).join('\n')).toContain('**1,234** MiB');
+  expect(() => renderHeadlines(withMemory(''))).toThrow('"Idle shop" has no number in row "all"');
   expect(() => renderHeadlines([])).toThrow('has no number');
 });
 
@@ -65,9 +66,12 @@ test('each subject has one table, whose rows fill its columns', () => {
 });
 
 test('the page has no internal aim, and no comparison with an earlier version', () => {
-  expect(
-    renderPublishedPage().match(/\b(aims?|goals?)\b|this (version|checkout)|\b0\.\d+\.0\b/gi),
-  ).toBeNull();
+  expect(renderPublishedPage().match(/\b(aims?|goals?)\b|this (version|checkout)/gi)).toBeNull();
+});
+
+test('each table names the version that it measured', () => {
+  const unnamed = readSections().filter(({ measured }) => !/^\d+\.\d+\.\d+$/.test(measured?.version));
+  expect(unnamed.map(({ title }) => title)).toEqual([]);
 });
 
 test('the page names no commit', () => {

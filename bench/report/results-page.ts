@@ -6,16 +6,11 @@ import { repositoryRoot } from '#launcher/repository.js';
 import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
-import {
-  currentFirstStartTable,
-  currentQuietTable,
-  currentReloadTable,
-  currentStallTable,
-} from './current-version-reports.js';
+import { currentFirstStartTable, currentReloadTable } from './current-version-reports.js';
 import { dbosTable } from './dbos-report.js';
 import { renderHeadlines } from './headlines.js';
 import type { Machine } from './machine.js';
-import { evolveTable } from './operation-reports.js';
+import { repeatedEvolveTable } from './operation-reports.js';
 import { orderTable } from './order-report.js';
 import { readTable } from './reads-report.js';
 import { adoptNewResults, readRecords, readResult } from './results-folder.js';
@@ -42,15 +37,13 @@ export function addDocs(program: Command): void {
 export function readSections(): Section[] {
   return [
     stepSection(),
-    benchSection('Evolve', 'evolve', evolveTable),
+    benchSection('Evolve', 'evolve', repeatedEvolveTable),
     benchSection('Orders', 'order', orderTable),
     benchSection('Cached reads', 'reads', readTable),
     benchSection('Saga beside DBOS', 'dbos', dbosTable),
     benchSection('Commit protocols', 'commit', commitTable),
     benchSection('Transports', 'transport', transportTable),
     benchSection('Four instances beside one', 'scale-out', scaleOutTable),
-    benchSection('A stalled primary', 'stall', currentStallTable),
-    benchSection('Background work', 'quiet', currentQuietTable),
     benchSection('Database failover with Patroni', 'failover', failoverTable),
     benchSection('Store beside etcd', 'store', storeTable),
     benchSection('Load tester', 'load', loadTesterTable),
@@ -60,8 +53,10 @@ export function readSections(): Section[] {
   ].map(omitCompetingColumns);
 }
 
-/** Only the table Orders says how fast the default shop sells. These tables keep their ratios, and omit their own rates. */
+/** Only the table Orders says how fast the default shop sells. These tables keep their ratios, and omit their own rates and latencies. */
 const competingColumns: Readonly<Record<string, readonly string[]>> = {
+  Steps: ['lone request, ms'],
+  'Four instances beside one': ['lone order, ms'],
   Transports: ['orders/s', 'p50 ms'],
   Overload: ['order throughput, per second'],
 };
@@ -96,7 +91,7 @@ figures within a table, and not between tables or with other machines. For the s
 Other tables set CPU quotas or turn batching off to show one effect, so their rates differ. Read their ratios instead.
 
 [Benchmarks](../../bench/README.md) explains the methods, and lists further benchmarks that you can run. [Comparing results](comparing.md) says when a
-difference counts. The files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
+difference counts. Each table names the version that it measured. The files in \`bench/results/\` have the single rounds, the load average and the measured commit.`;
 
 /** Returns the text of docs/reference/results.md. */
 export function renderPublishedPage(): string {
@@ -128,10 +123,11 @@ function letterMachines(sections: readonly Section[]): ReadonlyMap<string, strin
 
 function renderSection({ title, command, measured }: Section, letters: ReadonlyMap<string, string>): string {
   if (measured === undefined) return `## ${title}\n\nNot measured yet: \`${command}\`.`;
-  const { method, columns, rows, machine, date, peers } = measured;
+  const { method, columns, rows, machine, version, date, peers } = measured;
   const letter = letters.get(machine);
   const origin = [
     command === undefined ? 'No command in this repository' : `\`${command}\``,
+    `Tristate ${version}`,
     date,
     letter === undefined ? machine : `[machine ${letter}](#machines)`,
     peers,

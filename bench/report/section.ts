@@ -48,6 +48,8 @@ export function sumOf(values: readonly number[]): number {
 }
 
 export interface Origin {
+  /** The version of Tristate. */
+  readonly version: string;
   readonly date: string;
   /** Kept in the result file, and not shown. */
   readonly commit: string;
@@ -58,13 +60,14 @@ export interface Origin {
 
 const programsOfShop = new Set(['node', 'postgres', 'nginx', 'redis']);
 
-export function originOf({ cpu, cores, memoryGiB, versions, commit, date }: Machine): Origin {
+export function originOf({ cpu, cores, memoryGiB, versions, version, commit, date }: Machine): Origin {
   const list = (isOfShop: boolean): string =>
     Object.entries(versions)
       .filter(([name]) => programsOfShop.has(name) === isOfShop)
       .map(([name, version]) => `${name} ${version}`)
       .join(', ');
   return {
+    version,
     date: date.slice(0, 10),
     commit,
     machine: `${cpu}, ${cores} cores, ${memoryGiB} GiB; ${list(true)}`,
@@ -79,6 +82,14 @@ export function spread(values: readonly number[], { digits = 0, unit = '' } = {}
   const range =
     values.length > 1 ? ` (${format(Math.min(...values))} to ${format(Math.max(...values))})` : '';
   return `${format(median(values))}${unit}${range}`;
+}
+
+/** The median and range of the ratios between two series, each ratio taken within a round. */
+export function spreadOfRatios(values: readonly number[], peers: readonly number[]): string {
+  return spread(
+    values.map((value, round) => value / (peers[round] ?? NaN)),
+    { digits: 2 },
+  );
 }
 
 export function describeRounds(

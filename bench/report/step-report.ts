@@ -31,10 +31,6 @@ const readSteps = (): StepResult[] =>
 const formatRatio = ({ ratio }: Pick<Comparison, 'ratio'>): string =>
   spread([ratio.min, ratio.median, ratio.max], { digits: 2, unit: ' ×' });
 
-const describeBatched = ({ batched }: Comparison): string | undefined =>
-  batched &&
-  `A third shop, stage 10 with batching, shared the cores and the alternations, and reached ${formatRatio(batched)} the rate of stage 1.`;
-
 const describeMethod = ({ plan }: StepResult): string =>
   `Two shops run side by side, and are loaded alternately, by ${usualClients} clients. Median and range of ${plan.runs} alternations of ${plan.seconds} s; the rates are from the median alternation.`;
 
@@ -63,7 +59,6 @@ export function stepReport(result: StepResult): Report {
       ...shopColumns,
     }),
     `after ÷ before: ${formatRatio(comparison)}; recorded: ${recorded ? formatRatio(recorded) : 'nothing'}`,
-    describeBatched(comparison),
     method && `The machines were limited by ${quotaMethodTexts[method]}.`,
     method && wasFull ? '! The computer was full, which distorts the ratio. Stop other programs.' : undefined,
   ];
@@ -79,16 +74,8 @@ export function stepSection(): Section {
       [...new Set([before, after].map(cell))].join(' → ');
     return [title, change] as const;
   });
-  const batched = results.map(({ comparison }) => describeBatched(comparison)).join('');
-  const otherRuns = results
-    .filter(({ plan }) => plan.runs !== first.plan.runs)
-    .map(
-      ({ comparison, plan, machine }) =>
-        ` The row \`${comparison.name}\` has ${plan.runs} alternations, from ${machine.date.slice(0, 10)}.`,
-    )
-    .join('');
   const table = tableOf(
-    `${describeMethod(first)}${otherRuns} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none. ${batched}`.trimEnd(),
+    `${describeMethod(first)} Each row has [its own conditions](stages.md#comparisons), so the ratios do not multiply. The row \`large-machine\` turns off the batching of stage 10, because stage 1 has none.`,
     results.map(({ comparison }) => comparison),
     {
       name: ({ name }) => name,
@@ -97,5 +84,15 @@ export function stepSection(): Section {
       ...Object.fromEntries(changes),
     },
   );
-  return { ...section, measured: { ...table, ...originOf(first.machine) } };
+  const byDate = results.toSorted((one, other) => one.machine.date.localeCompare(other.machine.date));
+  const origin = originOf(byDate.at(-1)!.machine);
+  const older = Map.groupBy(
+    byDate.filter(({ machine }) => machine.version !== origin.version),
+    ({ machine }) => `Tristate ${machine.version} on node ${machine.versions['node']}`,
+  );
+  const olderRows = [...older].map(
+    ([version, rows]) =>
+      ` These rows are from ${version}: ${rows.map(({ plan }) => `\`${plan.name}\``).join(', ')}.`,
+  );
+  return { ...section, measured: { ...table, ...origin, method: table.method + olderRows.join('') } };
 }

@@ -3,6 +3,7 @@ import type { TransportBenchResult, TransportFigures } from '../transport/transp
 import {
   describeMachineOf,
   describeRounds,
+  spreadOfRatios,
   sumOf,
   tableOf,
   warnOfAnswers,
@@ -30,8 +31,10 @@ export function transportReport(result: TransportBenchResult): Report {
 
 export function transportTable(result: TransportBenchResult): Table {
   const { orders } = result;
-  const grpcRatio = ({ stage }: TransportFigures): number =>
-    orders.find((one) => one.stage === stage && one.transport === 'grpc')?.ratio ?? NaN;
+  const grpcOf = ({ stage }: TransportFigures): TransportFigures | undefined =>
+    orders.find((one) => one.stage === stage && one.transport === 'grpc');
+  const sharesOfLimit = (one: TransportFigures | undefined): number[] =>
+    one?.rounds.map(({ ordersPerSecond, limitPerSecond }) => ordersPerSecond / limitPerSecond) ?? [];
   const method =
     `Orders of ${warmUpClients} clients. *÷ gRPC* compares the rates after dividing each by that of pgbench in the same round. ` +
     `The CPU time is that of the services that call each other. ${describeRounds(orders[0]?.rounds.length ?? 0, result)}`;
@@ -39,7 +42,8 @@ export function transportTable(result: TransportBenchResult): Table {
     stage: ({ stage }) => stage,
     transport: ({ transport }) => transport,
     'orders/s': (one) => one.ordersPerSecond.toFixed(0),
-    '÷ gRPC': (one) => (one.ratio / grpcRatio(one)).toFixed(2),
+    '÷ gRPC': (one) =>
+      one === grpcOf(one) ? '1' : spreadOfRatios(sharesOfLimit(one), sharesOfLimit(grpcOf(one))),
     'p50 ms': (one) => one.p50Ms.toFixed(1),
     'CPU ms an order': (one) => sumOf(services.map((service) => one.cpuMsPerOrder[service] ?? 0)).toFixed(2),
   });

@@ -21,14 +21,6 @@ test('the ratio is taken within each alternation, and not between the medians', 
   });
 });
 
-test('a third shop with batching is compared with the first shop, and reported', () => {
-  const compared = compare(withRates(100, 200, 400), withRates(20, 40, 80), withRates(90, 100, 280));
-  expect([compared.ratio.median, compared.batched.ratio.median]).toEqual([0.2, 0.7]);
-  const result = readResult('step-large-machine');
-  const comparison = { ...result.comparison, batched: compared.batched };
-  expect(JSON.stringify(stepReport({ ...result, comparison }))).toContain('0.70 × (0.50 to 0.90)');
-});
-
 test('a shop that answered nothing gives an error instead of an infinite gain', () => {
   expect(() => compare(withRates(5, 0, 5), withRates(9, 9, 9))).toThrow('Stage 4 answered nothing');
 });

@@ -41,8 +41,8 @@ export async function benchStep({ name, runs, seconds }: StepPlan, progress: Pro
   };
   const load = { title: name, runs, seconds, warmUpSeconds, warmUps, connections: usualClients, open };
   const sides = (await sideBySide(shops, [load], progress)).flat();
-  const [before, after, batched] = sides.map((side, index) => ({ ...side, stage: shops[index]!.stage }));
-  const comparison = { name, recordedAt: machine.date, condition, ...compare(before!, after!, batched) };
+  const [before, after] = sides.map((side, index) => ({ ...side, stage: shops[index]!.stage }));
+  const comparison = { name, recordedAt: machine.date, condition, ...compare(before!, after!) };
   return { machine, plan: { name, runs, seconds }, comparison, sides };
 }
 
@@ -59,12 +59,7 @@ type MeasuredShop = SideResult & { readonly stage: number };
 export function compare(
   before: MeasuredShop,
   after: MeasuredShop,
-  batched?: MeasuredShop,
-): Pick<Comparison, 'before' | 'after' | 'ratio' | 'batched'> {
-  if (batched !== undefined) {
-    const third = compare(before, batched);
-    return { ...compare(before, after), batched: { after: third.after, ratio: third.ratio } };
-  }
+): Pick<Comparison, 'before' | 'after' | 'ratio'> {
   const ratios = after.runs.map(({ perSecond }, run) =>
     Number((perSecond / before.runs[run]!.perSecond).toFixed(2)),
   );

@@ -94,12 +94,11 @@ export const steps: Readonly<Record<ComparisonName, Step>> = {
   'shared-cluster': splitInto('shared'),
   'own-clusters': splitInto('separate'),
   'large-machine': {
-    condition: 'orders; no batching and no quotas; all shops and the load share two cores',
-    // The monolith does not batch. So the second shop shows the price of the services alone, and the third shop shows
-    // how much of that price the default of stage 10 wins back.
-    sides: [{ stage: 1 }, { stage: 10, values: { orders: { batching: false } } }, { stage: 10 }],
+    condition: 'orders; no batching and no quotas; both shops and the load share two cores',
+    // The monolith does not batch. So stage 10 does not either, and shows the price of the services alone.
+    sides: [{ stage: 1 }, { stage: 10, values: { orders: { batching: false } } }],
     weights: { order: 1 },
-    warmUps: [3, 9, 9],
+    warmUps: [3, 9],
     isOnTwoCores: true,
   },
 };

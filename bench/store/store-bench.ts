@@ -2,7 +2,6 @@ import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { StoreClient, type StoreResult } from '#service-kit/store/store-client.js';
 import { percentile } from '#shop-access/observe/write-gap.js';
 import { describeMachine, type Machine } from '../report/machine.js';
-import { median } from '#load/median.js';
 import { StoreServers, type StoreKind } from './store-servers.js';
 
 export interface StoreBenchOptions {
@@ -10,7 +9,7 @@ export interface StoreBenchOptions {
   readonly seconds: number;
 }
 
-/** Medians of all rounds. */
+/** The figures of one round. */
 export interface StoreFigures {
   readonly perSecond: number;
   readonly p99Ms: number;
@@ -20,11 +19,11 @@ export interface StoreBenchResult {
   readonly machine: Machine;
   readonly rows: readonly {
     readonly name: string;
-    readonly store: StoreFigures;
-    readonly etcd: StoreFigures;
+    readonly store: readonly StoreFigures[];
+    readonly etcd: readonly StoreFigures[];
   }[];
-  /** From the kill of the leader to the next write, medians. */
-  readonly writeGapMs: { readonly store: number; readonly etcd: number };
+  /** From the kill of the leader to the next write, in each round. */
+  readonly writeGapMs: Readonly<Record<StoreKind, readonly number[]>>;
 }
 
 const kinds: readonly StoreKind[] = ['store', 'etcd'];
@@ -75,14 +74,14 @@ export async function benchStore(options: StoreBenchOptions, progress: Progress)
           for (const kind of kinds)
             rounds[kind].push(await measure(servers[kind], load, options.seconds * 1_000));
       });
-      rows.push({ name: load.name, store: middle(rounds.store), etcd: middle(rounds.etcd) });
+      rows.push({ name: load.name, ...rounds });
     }
     const gaps = { store: [] as number[], etcd: [] as number[] };
     await progress.step('kills of the leader', async () => {
       for (let round = 0; round < options.rounds; round++)
         for (const kind of kinds) gaps[kind].push(await measureGap(servers[kind]));
     });
-    return { machine, rows, writeGapMs: { store: median(gaps.store), etcd: median(gaps.etcd) } };
+    return { machine, rows, writeGapMs: gaps };
   } finally {
     for (const kind of kinds) servers[kind].stop();
   }
@@ -125,10 +124,3 @@ async function measureGap(servers: StoreServers): Promise<number> {
 
 /** Short, so that a request to a member without a leader does not extend the gap. */
 const gapDeadlineMs = 100;
-
-function middle(rounds: readonly StoreFigures[]): StoreFigures {
-  return {
-    perSecond: median(rounds.map(({ perSecond }) => perSecond)),
-    p99Ms: median(rounds.map(({ p99Ms }) => p99Ms)),
-  };
-}

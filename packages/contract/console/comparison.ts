@@ -25,8 +25,6 @@ export interface Comparison {
   readonly after: ComparedShop;
   /** The rate of `after` divided by the rate of `before`, in each alternation. A ratio below 1 is a loss. */
   readonly ratio: Ratio;
-  /** A third shop in the same alternations: `after` with batching. Its ratio is also relative to `before`. */
-  readonly batched?: Pick<Comparison, 'after' | 'ratio'>;
 }
 
 export interface Ratio extends Spread {

@@ -15,12 +15,9 @@ const figures = [
   ['Steps', 'own-clusters', 'after ÷ before'],
   ['Steps', 'shared-cluster', 'after ÷ before'],
   ['Steps', 'large-machine', 'after ÷ before'],
-  ['Orders', 'saga (stage 10) | 1', 'orders/s'],
-  ['Orders', 'local (stage 1) | 1', 'orders/s'],
-  ['Orders', 'saga (stage 10) | 64', 'orders/s'],
-  ['Orders', 'local (stage 1) | 64', 'orders/s'],
-  ['Evolve', '4 → 10', 'longest pause, ms'],
-  ['Evolve', '4 → 10', 'failed requests'],
+  ['Saga beside DBOS', '16', 'rate, saga ÷ DBOS'],
+  ['Saga beside DBOS', '16, no batching', 'rate, saga ÷ DBOS'],
+  ['Cached reads', '5000', 'rate ÷ plain Nest'],
 ];
 
 const results = readFileSync(join(repositoryRoot, 'docs/reference/results.md'), 'utf8');

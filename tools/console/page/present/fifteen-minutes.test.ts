@@ -68,13 +68,7 @@ it('claims only the gains and losses that were recorded', () => {
   const dropped = `${en}\n${slideTexts.en}`
     .split('\n')
     .filter((line) => line && !fillFigures(line, recording));
-  const hasThirdShop = steps.some(({ batched }) => batched);
-  expect(dropped.join().match(/\{.*?\}/g)).toEqual(hasThirdShop ? null : ['{batched large-machine}']);
-});
-
-it('speaks of batching once the comparison with the monolith has a third shop', () => {
-  const comparisons = [{ name: 'large-machine', batched: { ratio: { median: 0.7 } } }];
-  expect(fillFigures(en, { comparisons })).toContain('With batching they reach 0.70 ×');
+  expect(dropped).toEqual([]);
 });
 
 /** Names what a placeholder measures. Two runs of the same shop under the same condition measure the same thing. */
@@ -83,11 +77,7 @@ function subjectOf(placeholder) {
   const { before, after, condition } = recording.comparisons.find(({ name }) => name === key) ?? {};
   if (before === undefined) return `${kind} at stage ${key}`;
   const shops = kind === 'cpu' ? [before] : [before, after];
-  return [
-    kind === 'batched',
-    condition,
-    ...shops.map(({ stage, processes }) => `${stage}/${processes}`),
-  ].join();
+  return [condition, ...shops.map(({ stage, processes }) => `${stage}/${processes}`)].join();
 }
 
 /** Returns the different figures of each subject that has several. The matrix is a slide too. */

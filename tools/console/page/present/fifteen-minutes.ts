@@ -67,7 +67,7 @@ Each order now finishes or is undone. The control plane finds dead instances, an
 /stages/all?compare=large-machine
 Was it worth it for speed? Give both the same two cores.
 The monolith wins: without batching, the services reach {loss large-machine} its orders.
-With batching they reach {batched large-machine}: many orders then share a commit. But a monolith could batch too.
+Batching wins much of that back: many orders then share a commit. But a monolith could batch too.
 
 Distribute to survive failures, to release separately, or to outgrow one machine.
 
@@ -140,7 +140,7 @@ Did we lose money on the way? Press "Check money and stock".
 /stages/all?compare=large-machine
 论速度，这一切值得吗？给双方同样的两个核。
 单体胜出：没有批处理时，微服务的订单吞吐量只有它的 {loss large-machine}。
-有批处理（多个订单共用一次提交）时是 {batched large-machine}，但单体同样可以批处理。
+批处理（多个订单共用一次提交）能挽回大部分损失，但单体同样可以批处理。
 
 分布式是为了经得住故障、分开发布，或者超越单机。
 

@@ -5,7 +5,6 @@ import { Command } from '../parts/command.js';
 import { language } from '../shell/language.js';
 import { commandOf, comparedSteps, formatRatio, verdictOf, type ComparedStep } from './compared-steps.js';
 import { comparedTexts, describeStep } from './compared-texts.js';
-import { Batched } from './conditions.js';
 import { textsOf } from './matrix-texts.js';
 import { loadRecording, recording } from './recording.js';
 import { useLoad } from '../shell/loading.js';
@@ -49,7 +48,6 @@ function BeforeAfter({ step }: { readonly step: ComparedStep }): JSX.Element {
       <p>
         <b>{t.price + price}</b> <small class="muted">{costs.join(' · ')}</small>
       </p>
-      <Batched step={step} />
       <Command text={commandOf(step)} />
     </section>
   );

@@ -8,7 +8,6 @@ type RecordedShop = Omit<ComparedShop, 'memoryMb' | 'bottleneck'>;
 interface RecordedComparison extends Pick<Comparison, 'name' | 'condition' | 'ratio'> {
   readonly before: RecordedShop;
   readonly after: RecordedShop;
-  readonly batched?: { readonly after: RecordedShop; readonly ratio: Ratio };
   /** The CPU load of the busiest machine before the step. */
   readonly busyPercent?: number;
 }
@@ -18,7 +17,7 @@ export type Figures = Partial<
 export type Side = Partial<RecordedShop> & { readonly stage: number; readonly value: number | null };
 
 /** The shop before and after a step. A step that buys speed has a `ratio`, and any other step a `row` of the matrix. */
-export interface ComparedStep extends Partial<Pick<RecordedComparison, 'condition' | 'ratio' | 'batched'>> {
+export interface ComparedStep extends Partial<Pick<RecordedComparison, 'condition' | 'ratio'>> {
   readonly name: string;
   readonly sides: readonly Side[];
   readonly row?: MatrixRow;
@@ -64,7 +63,6 @@ export function comparedSteps({ matrix = [], stages = [], comparisons = [] }: Fi
  * if the recordings lack one of its figures or contradict it, so the talk claims nothing that was not measured.
  *
  * - `{gain cache}`, `{loss cache}` and `{same cache}` give the ratio of a comparison, if it has that verdict.
- * - `{batched large-machine}` gives the ratio of the comparison's third shop, which has batching.
  * - `{cpu cache}` gives the CPU load of the busiest machine before the step.
  * - `{searches 6}` gives the figure of the matrix row `searches` at stage 6.
  * - `{requests:searches 6}` gives the number of requests in the run behind that figure.
@@ -72,9 +70,8 @@ export function comparedSteps({ matrix = [], stages = [], comparisons = [] }: Fi
  */
 export function fillFigures(text: string, recording: Figures): string {
   const fill = (placeholder: string, kind: string, key: string): string => {
-    const { ratio, batched, busyPercent } = recording.comparisons?.find(({ name }) => name === key) ?? {};
+    const { ratio, busyPercent } = recording.comparisons?.find(({ name }) => name === key) ?? {};
     if (ratio && verdictOf(ratio) === kind) return formatRatio(ratio);
-    if (batched && kind === 'batched') return formatRatio(batched.ratio);
     if (busyPercent && kind === 'cpu') return formatFigure(busyPercent, 'percent');
     const processes = recording.stages?.find(({ stage }) => stage === Number(key))?.processes;
     if (processes && kind === 'processes') return String(processes);

@@ -14,10 +14,8 @@ const en = {
     `median; range ${min.toFixed(2)} to ${max.toFixed(2)}\n${median < 1 ? 'slower' : 'faster'} in ${agreeing} of ${turns} rounds`,
   oneRun: 'lower is better\none run of each shop',
   price: 'Price: ',
-  batched: 'Stage 10: services with batching, the default',
-  batching: 'Batching: concurrent orders share one commit. A monolith could batch too.',
-  notBatched: 'not measured in this run',
-  thirdShop: 'A third shop with batching shared the cores:',
+  batching:
+    'By default, stage 10 wins much of this back: concurrent orders share one commit. A monolith could batch too.',
   relative: (stage: number) => `Throughput, relative to stage ${stage}`,
   conditions: 'Conditions',
   method:
@@ -53,10 +51,7 @@ const zh: typeof en = {
     `中位数；范围 ${min.toFixed(2)} 至 ${max.toFixed(2)}\n${turns} 轮中有 ${agreeing} 轮更${median < 1 ? '慢' : '快'}`,
   oneRun: '越低越好\n每家商店运行一次',
   price: '代价：',
-  batched: '阶段 10：微服务，有批处理（默认）',
-  batching: '批处理：同时到达的订单共用一次提交。单体同样可以批处理。',
-  notBatched: '这次运行没有测量',
-  thirdShop: '第三家商店开启批处理，共用同样的核：',
+  batching: '阶段 10 默认开启批处理，同时到达的订单共用一次提交，能挽回大部分损失。单体同样可以批处理。',
   relative: (stage) => `吞吐量，以阶段 ${stage} 为基准`,
   conditions: '测量条件',
   method:

@@ -21,7 +21,7 @@ function barOf(ratio: Ratio | undefined): Omit<Bar, 'label'> {
  * another rate in each run, and two slides would then disagree.
  */
 export function ComparisonSlide({ step }: { readonly step: ComparedStep }): JSX.Element {
-  const { name, sides, ratio, batched, row } = step;
+  const { name, sides, ratio, row } = step;
   const t = comparedTexts[language.value];
   const [question, before, after, price] = describeStep(step, language.value);
   const bars = sides.map(({ stage, value, failed }, index): Bar => ({
@@ -30,11 +30,6 @@ export function ComparisonSlide({ step }: { readonly step: ComparedStep }): JSX.
       ? barOf(index === 0 ? undefined : ratio)
       : { value: value ?? 0, text: formatFigure(value, row?.unit ?? 'count') }),
   }));
-  if (batched) {
-    const { failed } = batched.after;
-    bars.push({ label: t.batched + (failed ? t.failed(failed) : ''), ...barOf(batched.ratio) });
-  } else if (name === 'large-machine')
-    bars.push({ label: t.batched, value: 0, text: t.notBatched, tone: 'hollow' });
   return (
     <section class="before-after comparison-slide" data-step={name}>
       <h1>{question}</h1>

@@ -37,17 +37,7 @@ function Measurement({ step }: { readonly step: ComparedStep }): JSX.Element {
         {step.ratio && <b>{formatRatio(step.ratio)} </b>}
         {(step.ratio ? t.range(step.ratio) : t.oneRun).replace('\n', ' · ')}
       </p>
-      <Batched step={step} />
       <code>{commandOf(step)}</code>
     </section>
-  );
-}
-
-/** The result of a comparison's third shop, if it has one. */
-export function Batched({ step: { batched } }: { readonly step: ComparedStep }): JSX.Element | null {
-  const t = comparedTexts[language.value];
-  if (batched === undefined) return null;
-  return (
-    <p>{`${t.thirdShop} ${formatRatio(batched.ratio)} ${t.range(batched.ratio).replace('\n', ' · ')}`}</p>
   );
 }

@@ -134,6 +134,8 @@ export const timings = {
   stuckMs: 2_000,
   /** Time without a response after which a promotion continues with another replica. */
   promotionMs: 3_000,
+  /** Time that a promotion waits for the other replicas to leave a former primary that still runs. */
+  leaveMs: 2_000,
   /** Time that a command waits for a replica that can be promoted. */
   commandMs: 10_000,
   /** Time without a response after which a replica is no longer synchronous. */

@@ -126,7 +126,7 @@ describe('a failover', () => {
   test('records the decision, promotes the replica, opens it, and only then renews the lease', () => {
     watched.pass(1_000);
     watched.says('a', undefined);
-    watched.says('c', { lsn: 200n });
+    watched.says('c', { lsn: 200n, streaming: false });
     const lostAtMs = watched.nowMs;
     expect(watched.remember(watched.pass(10_000, false))).toMatchObject({
       epoch: 2,
@@ -156,7 +156,31 @@ describe('a failover', () => {
   test('continues after a crash of the database failover, without a second wait for the old lease', () => {
     watched.start({ epoch: 2, primary: 'b', phase: 'failing-over' });
     watched.says('a', undefined);
+    watched.says('b', { streaming: false });
     expect(watched.pass(0)).toMatchObject({ actions: [{ type: 'promote', member: 'b' }] });
+  });
+
+  describe('from a primary that still sends its log', () => {
+    const promotion = { actions: [{ type: 'promote', member: 'b' }] };
+
+    beforeEach(() => {
+      watched.start({ epoch: 2, primary: 'b', phase: 'failing-over' });
+      watched.says('a', { readOnly: true });
+    });
+
+    test('promotes only when the other replica has left that primary, and has no more log than the successor', () => {
+      expect(watched.pass(100)).toMatchObject({ actions: [{ type: 'follow', member: 'c', primary: 'b' }] });
+      watched.says('c', { follows: 'b' });
+      expect(watched.pass(100)).toMatchObject({ actions: [] });
+      watched.says('c', { streaming: false, lsn: 120n });
+      expect(watched.pass(100)).toMatchObject({ actions: [] });
+      watched.says('b', { lsn: 120n });
+      expect(watched.pass(0)).toMatchObject(promotion);
+    });
+
+    test('does not wait for ever for a replica that does not leave', () => {
+      expect(watched.pass(timings.leaveMs)).toMatchObject(promotion);
+    });
   });
 
   test('chooses another replica if the promoted one becomes silent', () => {
@@ -260,6 +284,17 @@ describe('a failover', () => {
     expect(memory.cloneOrders).toEqual({ c: 1 });
     expect(watched.nowMs).toBeGreaterThanOrEqual(strayMs);
     expect(watched.pass(10_000)).toMatchObject({ kind: 'act', actions: [] });
+  });
+
+  test('requests the clone of a diverged replica that streams for a moment at each attempt', () => {
+    watched.start({ epoch: 2, primary: 'b' });
+    watched.says('a', undefined);
+    const ends = [{ timeline: 1, lsn: 80n }];
+    watched.says('b', { ...primary, epoch: 2, timeline: 2, sending: { ...keepsForAll, ends } });
+    watched.says('c', { follows: 'b', streaming: false });
+    watched.pass(100);
+    watched.says('c', { streaming: true });
+    expect(watched.remember(watched.pass(strayMs)).cloneOrders).toEqual({ c: 1 });
   });
 
   test('waits for a replica that has only lost its connection to the primary', () => {

@@ -1,5 +1,5 @@
 import { awaitedMembers, beginEpoch, choosePrimary, type Command } from './choose-primary.js';
-import { timings, type Action, type Memory, type Seen } from './cluster.js';
+import { compareProgress, timings, type Action, type Memory, type Seen } from './cluster.js';
 import { Lease } from './lease.js';
 import { assumeSet, protectionOf, relyOnPrimary } from './protection.js';
 import { StrayReplicas } from './stray-replicas.js';
@@ -221,6 +221,7 @@ export class Failover<M extends Memory> {
   /** Continues a promotion, including one from before a restart of the database failover. */
   private goOn(primary: Seen | undefined, nowMs: number): Decision<M> {
     if (primary?.recovering === true) {
+      if (this.couldBeOvertaken(primary, nowMs)) return act(this.followers(primary, nowMs), false);
       const { name: member, timeline } = primary;
       const promotion: Action = { type: 'promote', member, epoch: this.current.epoch, timeline };
       return act([this.prepareReplica(primary) ?? promotion], false);
@@ -231,6 +232,21 @@ export class Failover<M extends Memory> {
     // The member may hold a lease that is not recorded. While it can return, no other member is promoted.
     if (nowMs < silentSinceMs + timings.promotionMs) return this.care(undefined, nowMs);
     return this.replace(nowMs);
+  }
+
+  /**
+   * A former primary that still runs keeps writing its log, even if it is read-only. A replica that gets more of that
+   * log than the successor cannot follow the successor, and commits would wait for its clone. So the other replicas
+   * leave the former primary before the promotion, and the successor catches up with them.
+   */
+  private couldBeOvertaken(successor: Seen, nowMs: number): boolean {
+    if (!successor.streaming || nowMs >= this.chosenAtMs + timings.leaveMs) return false;
+    return this.fresh(nowMs)
+      .filter(({ name, recovering }) => recovering && name !== successor.name)
+      .some(
+        (other) =>
+          other.follows !== successor.name || other.streaming || compareProgress(other, successor) > 0,
+      );
   }
 
   private care(primary: Seen | undefined, nowMs: number): Decision<M> {

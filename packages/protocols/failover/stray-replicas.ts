@@ -82,10 +82,13 @@ export class StrayReplicas {
 }
 
 function follow(course: Course, replica: Seen, primary: Seen, nowMs: number, passedMs: number): void {
-  const hasDiverged = !replica.streaming && isBeyondHelp(replica, primary);
-  course.divergedSinceMs = hasDiverged ? (course.divergedSinceMs ?? nowMs) : undefined;
   // A replica whose replay is delayed on purpose only has to receive the log.
   const position = (replica.delayMs ?? 0) > 0 ? replica.lsn : (replica.replayed ?? replica.lsn);
+  // A diverged replica streams for a moment at each new attempt, without any progress.
+  const isFutile =
+    !replica.streaming || (course.divergedSinceMs !== undefined && position <= course.furthest);
+  const hasDiverged = isFutile && isBeyondHelp(replica, primary);
+  course.divergedSinceMs = hasDiverged ? (course.divergedSinceMs ?? nowMs) : undefined;
   if (position <= course.furthest && position < primary.lsn) {
     course.stalledMs += passedMs;
     return;

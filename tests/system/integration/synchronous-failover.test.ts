@@ -1,4 +1,5 @@
 import { readdirSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Database } from '#database/postgres/database.js';
 import { xminOfRows } from '#database/postgres/sql.js';
@@ -75,6 +76,27 @@ describe('real servers whose record has none, and whose database failover is con
     // The next failover is not forced, and loses nothing.
     await failover.operator.failOver('postgres-1');
     expect(failover.operator.show().lossyFailovers).toHaveLength(1);
+  });
+
+  it('keep the other replica in a hand-over, although the former primary still writes its log', async () => {
+    const handedOver = new AbortController();
+    const writeLog = async () => {
+      const messages =
+        "DO $$ BEGIN FOR i IN 1..50 LOOP PERFORM pg_logical_emit_message(false, '', '', true), pg_sleep(0.01); END LOOP; END $$";
+      // The hand-over ends the sessions of the former primary.
+      while (!handedOver.signal.aborted)
+        await askCluster(cluster, 'postgres-1', messages).catch(() => delay(10));
+    };
+    await Promise.all([
+      writeLog(),
+      failover.operator.failOver('postgres-2').finally(() => handedOver.abort()),
+    ]);
+    await recorded('postgres-3');
+    await order(2);
+    await waitUntil('the order on postgres-3', 60_000, async () =>
+      (await askService(cluster, 'postgres-3', 'SELECT FROM orders WHERE id = 2').catch(() => [])).at(0),
+    );
+    expect(cluster.record.cloneOrders['postgres-3']).toBeUndefined();
   });
 
   it('let a new process read confirmed rows, and only these, while all replicas are down', async () => {

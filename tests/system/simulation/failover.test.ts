@@ -10,6 +10,8 @@ const firstSeed = Number(process.env['TRISTATE_FIRST_SEED'] ?? 1);
 const seedsOf = (count: number): number[] => Array.from({ length: count }, (_, index) => firstSeed + index);
 /** The schedules of most tests. The search sets both variables. */
 const seeds = seedsOf(Number(process.env['TRISTATE_SEEDS'] ?? 12));
+/** A planted bug shows only in a few schedules, and each change of the protocol changes which. */
+const seedsForBugs = seedsOf(100);
 
 class Hasty extends Failover<Memory> {
   override decide(nowMs: number): Decision<Memory> {
@@ -144,7 +146,7 @@ describe('a primary, its replicas and two instances of the database failover wit
   ])('detects the bug: %s', (_, Broken, broken) => {
     const newFailover = (...parts: ConstructorParameters<typeof Broken>): Failover<Memory> =>
       new Broken(...parts);
-    const found = seeds.some((seed) =>
+    const found = seedsForBugs.some((seed) =>
       runFailover({ seed, synchronous: 'flush', faults: true, newFailover }).broken?.includes(broken),
     );
     expect(found).toBe(true);
@@ -153,7 +155,7 @@ describe('a primary, its replicas and two instances of the database failover wit
   it.each(['wall-clock', 'first-sight'] as const)(
     'detects the unsafe rule for the end of a lease: %s',
     (leaseRule) => {
-      const found = seeds.some((seed) =>
+      const found = seedsForBugs.some((seed) =>
         runFailover({ seed, synchronous: 'none', faults: true, leaseRule }).broken?.includes(
           'primary at once',
         ),
@@ -169,7 +171,7 @@ describe('a primary, its replicas and two instances of the database failover wit
       }
     }
     const newLeadership = (nowMs: number): Leadership => new Unreliable(nowMs);
-    const found = seeds.some((seed) =>
+    const found = seedsForBugs.some((seed) =>
       runFailover({ seed, synchronous: 'flush', faults: true, newLeadership }).broken?.includes(
         'two instances',
       ),

@@ -5,32 +5,43 @@ import type { Target } from './check.js';
 import { DeployedShop, sharedFile, shop } from './deployed-shop.js';
 import { openCustomer } from './order-during.js';
 import { findUrl, nodePort } from './release.js';
-import { maxFailed, watchDuring } from './watch-during.js';
+import { maxFailed, skippedOnBusyMachine, watchDuring } from './watch-during.js';
 
 const pollMs = 200;
 const maxPollsAfterDeploy = 300;
+
+interface Results {
+  readonly failures: string[];
+  readonly summaries: string[];
+}
 
 /** Delivers edits with `npm run deploy`, and an image with Helm alone. Prints the figures of each round. */
 export function checkDeployUnderOrders(target: Target, rounds: number): Promise<string> {
   return DeployedShop.use(target, async (deployed) => {
     await deployed.deploy(`--set ${nodePort}`);
-    const failures: string[] = [];
+    const results: Results = { failures: [], summaries: [] };
     for (let round = 1; round <= rounds; round += 1)
-      await runRound(deployed, target.kindCluster ?? '', failures);
+      await runRound(deployed, target.kindCluster ?? '', results);
     await deployed.tristate('verify');
-    assert.deepEqual(failures, []);
-    return `${rounds} × 4 releases`;
+    assert.deepEqual(results.failures, []);
+    const wasTooBusy = results.summaries.some((summary) => summary.endsWith(skippedOnBusyMachine));
+    return `${rounds} × 4 releases${wasTooBusy ? `; ${skippedOnBusyMachine}` : ''}`;
   });
 }
 
-/** @param failures receives each release that fails its check. The round goes on, so that the figures include bad runs. */
-async function runRound(deployed: DeployedShop, cluster: string, failures: string[]): Promise<void> {
+/** A round goes on after a release has failed its check, so that the figures include bad runs. */
+async function runRound(
+  deployed: DeployedShop,
+  cluster: string,
+  { failures, summaries }: Results,
+): Promise<void> {
   const underOrders = (title: string, work: () => Promise<unknown>): Promise<string[]> =>
     deployed.replacedBy(async () => {
       const summary = await watchDuring(work, maxFailed.planned, [], shop).catch((error: unknown) => {
         failures.push(`${title}: ${String(error)}`);
         return String(error);
       });
+      summaries.push(summary);
       process.stdout.write(`  ${title}: ${summary}\n`);
     });
   const readVersions = async (): Promise<string[]> => {

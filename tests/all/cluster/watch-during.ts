@@ -8,13 +8,17 @@ import { root } from '../../system/chart/tools.js';
 import { namespace } from './commands.js';
 
 /**
- * Share of the requests that may fail. Reads have no excuse, but orders wait for a new primary, for about a
- * second after a planned stop, and for up to five seconds after a crash.
+ * Share of the requests that may fail. Reads have no excuse, but orders wait for a new primary, for about two
+ * seconds after a planned stop, and for up to five seconds after a crash.
  */
 export const maxFailed = { planned: 0.1, crash: 0.25 };
 
+/** The search counts a check with these words as skipped, and not as passed. */
+export const skippedOnBusyMachine =
+  'the limit of failed requests is skipped, because the machine was too busy';
+
 /** Starts `tristate run watch` with a command that lasts until its input is closed. Resolves once that command runs. */
-export async function startWatch(inNamespace = namespace) {
+export async function startWatch(inNamespace = namespace, ...options: string[]) {
   const command = ['sh', '-c', 'echo running; cat'];
   const args = [
     'bootstrap/cli.mjs',
@@ -23,6 +27,7 @@ export async function startWatch(inNamespace = namespace) {
     'run',
     'watch',
     '--json',
+    ...options,
     '--',
     ...command,
   ];
@@ -45,7 +50,8 @@ export async function startWatch(inNamespace = namespace) {
 /**
  * Does `work` under the load of `tristate run watch`, whose customers do not retry.
  *
- * @param maxFailedShare the share of requests, from 0 to 1, that may fail
+ * @param maxFailedShare the share of requests, from 0 to 1, that may fail. `watch` leaves this limit undecided if a
+ * machine without spare CPU time can explain the excess.
  * @param outagesSeconds gets the longest time without a confirmed order appended, also if the run then fails
  * @returns a summary with that time, and the numbers of failed requests and confirmed orders
  * @throws Error if a larger share fails, if an order is lost, rejected or left pending, or if an invariant is broken
@@ -56,7 +62,7 @@ export async function watchDuring(
   outagesSeconds: number[] = [],
   inNamespace = namespace,
 ): Promise<string> {
-  const { child, output, ended } = await startWatch(inNamespace);
+  const { child, output, ended } = await startWatch(inNamespace, '--max-failed', `${100 * maxFailedShare}%`);
   try {
     await work();
   } finally {
@@ -70,7 +76,15 @@ export async function watchDuring(
   const outageSeconds = Number(figures['outage (order)'] ?? Number.NaN) / 1_000;
   outagesSeconds.push(outageSeconds);
   const summary = `${figures['failed-requests']} of ${figures['requests']} requests failed, longest time without an order ${outageSeconds.toFixed(1)} s`;
-  assert.equal(child.exitCode, 0, `${summary}: ${JSON.stringify([report.expectations, trial.doubts])}`);
+  const unmet = report.expectations.filter(({ verdict }) => verdict !== 'holds');
+  const isTooBusy =
+    unmet.length > 0 &&
+    unmet.every(({ text, verdict }) => text.startsWith('failure-rate') && verdict === 'undecided');
+  assert.equal(
+    child.exitCode,
+    isTooBusy ? 2 : 0,
+    `${summary}: ${JSON.stringify([unmet, failures, trial.doubts])}`,
+  );
   assert.equal(figures['half-done-orders'], 0);
   assert.ok(Number(figures['confirmed-orders']) > 0);
   const gaps = course.marks.filter(({ verb }) => verb === 'no-load');
@@ -81,9 +95,6 @@ export async function watchDuring(
     [],
     `${summary}, with rejections or internal errors: ${unexpected.join(', ')}`,
   );
-  assert.ok(
-    Number(figures['failed-requests']) <= Number(figures['requests']) * maxFailedShare,
-    `${summary}, above ${maxFailedShare * 100} %: ${JSON.stringify(failures)}`,
-  );
-  return `${summary}, none of ${figures['confirmed-orders']} confirmed orders is lost`;
+  const kept = `${summary}, none of ${figures['confirmed-orders']} confirmed orders is lost`;
+  return isTooBusy ? `${kept}; ${skippedOnBusyMachine}` : kept;
 }

@@ -60,7 +60,7 @@ Fails if a Secret of the user lacks a key of the shop's own processes, whose pod
 {{- end -}}
 {{- end -}}
 {{- if $missing -}}
-{{- fail (printf "your Secrets lack %s: add these keys as `tristate secrets` prints them, or rename them as in docs/guide/upgrading.md" (join ", " $missing)) -}}
+{{- fail (printf "your Secrets lack %s: add these keys as `tristate secrets` prints them, or rename them as in docs/reference/older-releases.md" (join ", " $missing)) -}}
 {{- end -}}
 {{- end -}}
 

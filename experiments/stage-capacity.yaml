@@ -7,11 +7,11 @@ answer: >-
 about: >-
   Each instance and each server behind nginx gets a tenth of a core, so a stage with more machines has more CPU time, as it
   would in a data centre. Customers list, search and read 2,000 products. The report names the machine that limits each stage.
-  `tristate evolution` measures several such shops of each stage, also during a sale.
+  The searches lie minutes apart, so equal shops can differ by a factor of two. `npm run bench -- step` is more exact.
 zh:
   question: 哪个阶段能服务更多浏览的顾客，瓶颈又在哪里？
   answer: 一台机器的容量是 {capacity in stage 1}，nginx 之后的五个实例是 {capacity in stage 4}，加上副本是 {capacity in stage 5}，再加上搜索服务和缓存是 {capacity in stage 7}，阶段 10 是 {capacity in stage 10}。各阶段的瓶颈列在指标下方。
-  about: nginx 之后的每个实例和每台服务器都分到十分之一个核，因此机器更多的阶段拥有更多 CPU 时间，就像在数据中心里一样。顾客浏览、搜索和查看 2,000 件商品。报告会指出限制每个阶段的机器。`tristate evolution` 会在每个阶段测量多家这样的商店，也会测量促销时的容量。
+  about: nginx 之后的每个实例和每台服务器都分到十分之一个核，因此机器更多的阶段拥有更多 CPU 时间，就像在数据中心里一样。顾客浏览、搜索和查看 2,000 件商品。报告会指出限制每个阶段的机器。各次查找相隔数分钟，所以相同的商店也可能相差一倍。`npm run bench -- step` 更精确。
 shop: { values: { machines: { cpu: 0.1, overrides: { nginx: 0.4 } }, catalogue: { products: 2000 } } }
 # The number of clients is a multiple of the five instances from which they choose at stage 3.
 load:

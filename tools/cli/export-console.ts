@@ -11,12 +11,9 @@ import { listLabs } from './reports/lab-list.js';
 /** The console as one HTML file that needs no server. */
 export function exportConsole(): string {
   const read = (path: string): string => readFileSync(join(repositoryRoot, path), 'utf8');
-  const recording = read('tools/console/page/recorded/evolution.json');
-  // The console does not show the capacities.
-  const { capacity: _capacity, sale: _sale, ...evolution } = JSON.parse(recording) as Evolution;
   const data: ExportedData = {
     plans: JSON.parse(read('dist/stage-plans.json')) as ExportedData['plans'],
-    evolution,
+    evolution: JSON.parse(read('tools/console/page/recorded/evolution.json')) as Evolution,
     labs: labs.flatMap((report) => {
       const { exported } = report;
       return exported === undefined

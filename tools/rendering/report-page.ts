@@ -54,7 +54,7 @@ export function renderReportPage(
     `<html lang="${language}" class="report"><head><meta charset="utf-8">`,
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     `<title>${escapeHtml(title)}</title>`,
-    `<style>${[read('colours.css'), darkStyle, read('pictures.css'), read('capacity.css'), baseStyle, style].join('\n')}</style></head><body>`,
+    `<style>${[read('colours.css'), darkStyle, read('pictures.css'), baseStyle, style].join('\n')}</style></head><body>`,
     ...parts,
     '</body></html>',
     '',

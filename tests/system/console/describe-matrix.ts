@@ -47,8 +47,8 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
       ).toEqual([]);
   });
 
-  itIfRecorded('opens the whole matrix at an address of the former capacity table', async () => {
-    const page = await open('&present&rows=capacity&cell=sale-8');
+  itIfRecorded('opens the whole matrix at an address that names an unknown row and cell', async () => {
+    const page = await open('&present&rows=unknown&cell=unknown-8');
     expect(await page.locator('[data-cell]:visible').count()).toBe(
       recording.matrix.length * recording.stages.length,
     );

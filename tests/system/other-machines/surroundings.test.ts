@@ -37,22 +37,3 @@ describe('on a disk that accepts no more data', () => {
     expect(stderr).not.toMatch(/^\s+at /m);
   });
 });
-
-describe('`evolution` on macOS, which has no CPU quotas', () => {
-  const onMac = "Object.defineProperty(process, 'platform', { value: 'darwin' });";
-
-  it('leaves the capacity out, and goes on', () => {
-    // Ends the command at the start of its first shop, which is the subject of other tests.
-    const untilFirstShop = `
-      import children from 'node:child_process';
-      children.fork = () => { console.log('a shop starts'); process.exit(0); };`;
-    const { stdout } = tristate(onMac + untilFirstShop, 'evolution --stages 1');
-    expect(stdout).toMatch(/need Linux or WSL 2, so it is left out[^]*a shop starts/);
-  });
-
-  it('refuses the capacity if it is asked for, before any shop starts', () => {
-    const { status, stdout, stderr } = tristate(onMac, 'evolution --pressures capacity');
-    expect([status, stdout]).toEqual([1, '']);
-    expect(stderr).toContain('Choose other --pressures');
-  });
-});

@@ -5,7 +5,6 @@ import { planStage } from '#launcher/plan/plan-stage.js';
 import { chartFolder } from '#launcher/repository.js';
 import { listStages } from '#launcher/plan/topology.js';
 import { renderEvolution } from './evolution-html.js';
-import { describeEvolution } from './evolution-text.js';
 
 const evolution: Evolution = {
   recordedAt: '2026-12-01T10:00:00.000Z',
@@ -59,44 +58,6 @@ test('each cell of the matrix opens its run, and says what its stage has changed
     '9 ?',
   ]);
   for (const [, anchor] of cells) expect(page).toContain(`<div class="run" id="${anchor}">`);
-});
-
-test('page and text lead with the capacity, and say where a step adds none or the computer was the limit', () => {
-  const cellOf = (stage, median, limiter) => ({
-    ...{
-      stage,
-      limiter,
-      rates: [median - 5, median + 5],
-      rate: { min: median - 5, median, max: median + 5 },
-    },
-    ...{
-      bottleneck: limiter,
-      machines: [],
-      cores: stage / 10,
-      instances: 1,
-      clusters: 1,
-      isStandIn: stage === 3,
-      doubts: [],
-    },
-  });
-  const workload = {
-    percent: { order: 10 },
-    products: 2_000,
-    coresPerMachine: 0.2,
-
-    maxP99Ms: 500,
-  };
-  const cells = [cellOf(1, 100, 'app + DB'), cellOf(2, 150, 'database'), cellOf(3, 155, 'computer')];
-  const capacity = { ...evolution, experiment: 'x', workload, cells };
-  const alone = { ...evolution, stages: [], matrix: [], runs: [], capacity };
-  const text = describeEvolution(alone);
-  expect(text).toMatch(/^2 +DB apart +1 +1 +0.2 +150\/s +145–155 +\+50 % +█+ +database$/m);
-  expect(text).toMatch(/^3 .* same +█+ +this computer, not the stage$/m);
-  expect(text).toContain('stand-in');
-  const page = renderEvolution(alone, listStages(chartFolder).map(planStage));
-  expect(page).toContain('<a href="#capacity-at-3">155/s</a></td><td class="same">same</td>');
-  expect(page).toContain('<div class="run" id="capacity-at-3">');
-  expect(page).not.toContain('An instance dies</h2>');
 });
 
 test('the page describes every stage, and has the figures of those that ran', () => {

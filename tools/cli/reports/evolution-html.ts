@@ -1,6 +1,5 @@
 import type { Evolution, StageFigures } from '#contract/console/evolution.js';
 import type { StagePlan } from '#contract/console/stage-plans.js';
-import { capacityRowsOf } from '#rendering/capacity.js';
 import { escapeHtml } from '#rendering/escape-html.js';
 import { drawArchitecture, heightOfAll } from '#rendering/architecture/draw.js';
 import { drawConfirmedOrders } from '#rendering/confirmed-orders.js';
@@ -9,7 +8,6 @@ import { describeLoad, describeMachine, formatGap } from './evolution-text.js';
 import { evolutionStyle } from './evolution-style.js';
 import { whole } from '#rendering/figures.js';
 import { renderMatrix, renderRuns } from './matrix-html.js';
-import { renderLadder } from './stage-capacity-html.js';
 import { renderReportPage } from '#rendering/report-page.js';
 
 const outcomes = ['success', 'failure', 'timeout'] as const;
@@ -18,19 +16,15 @@ const outcomes = ['success', 'failure', 'timeout'] as const;
 export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[]): string {
   const title = 'One shop, ten architectures';
   const titles = plans.map(({ number, name }) => ({ number, title: titleOf(name) }));
-  const pressures = [
+  return renderReportPage(title, evolutionStyle, [
+    marks,
+    `<header><h1>${title}</h1>`,
+    '<p>Which pressures does each stage withstand, and at what price? Select a cell to see its measured run.</p></header>',
     renderMatrix(evolution, titles),
     `<p class="muted note">${escapeHtml(describeMachine(evolution))}</p>`,
     '<h2>An instance dies</h2>',
     `<p>${escapeHtml(describeLoad(evolution))}</p>`,
     renderTable(evolution, plans),
-  ];
-  return renderReportPage(title, evolutionStyle, [
-    marks,
-    `<header><h1>${title}</h1>`,
-    '<p>How many customers does each stage carry, and which pressures does it withstand? Select a cell to see its measured run.</p></header>',
-    ...renderLadder(capacityRowsOf(evolution)),
-    ...(evolution.stages.length > 0 ? pressures : []),
     ...plans.map((plan) => renderStage(plan, plans, evolution)),
     ...renderRuns(evolution),
   ]);

@@ -22,7 +22,7 @@ dt { font-weight: 650; }
 .run article { width: min(62rem, 100%); padding: 1.4rem 1.6rem; background: var(--card); border-radius: 0.9rem; }
 .run .close { float: right; }
 .run .plots { display: grid; grid-template-columns: repeat(auto-fit, minmax(19rem, 1fr)); gap: 1.5rem; margin: 1rem 0; }
-.run :is(.row-plot, .machines-plot) { margin: 0.3rem 0 1rem; }
+.run .row-plot { margin: 0.3rem 0 1rem; }
 .run article > .legend { margin-top: 0.8rem; }
 .run figure { padding: 0; border: 0; }
 @media screen and (width < 50rem) { section { grid-template-columns: minmax(0, 1fr); } }

@@ -1,8 +1,6 @@
 import type { Evolution } from '#contract/console/evolution.js';
-import { capacityRowsOf } from '#rendering/capacity.js';
 import { formatFigure } from '#rendering/figure-text.js';
 import { whole } from '#rendering/figures.js';
-import { describeCapacities, describeWorkload } from './stage-capacity-text.js';
 import { renderTable } from '#rendering/text-table.js';
 
 const header = [
@@ -13,17 +11,8 @@ const mbPerGb = 1_024;
 
 const signs = { good: '✓', partly: '~', bad: '✗', price: ' ' } as const;
 
-export function describeEvolution(evolution: Evolution): string {
-  const { capacity, stages } = evolution;
-  return [
-    ...capacityRowsOf(evolution).map(describeCapacities),
-    ...(capacity === undefined ? [] : [describeWorkload(capacity).join('\n')]),
-    ...(stages.length === 0 ? [] : [describePressures(evolution)]),
-  ].join('\n\n');
-}
-
 /** The matrix of pressures, and a table with a line for each stage. */
-function describePressures(evolution: Evolution): string {
+export function describeEvolution(evolution: Evolution): string {
   const rows = evolution.stages.map(({ stage, outcomes, p50Ms, p99Ms, maxGapMs, ...shop }) => [
     String(stage),
     ...[outcomes.success, outcomes.failure, outcomes.timeout].map(whole),

@@ -14,13 +14,13 @@ import { openShipped } from '../file/find-file.js';
 import { readExperiment } from '../file/read-experiment.js';
 import { withCapacity } from '../file/read-variants.js';
 import type { Source } from '../file/source.js';
-import { describeRecording, orderOfTrials, settleMs } from '../run-experiment.js';
+import { describeRecording, settleMs } from '../run-experiment.js';
+import type { ShopProvider } from '../shop/experiment-shop.js';
 import { OwnShops } from '../shop/own-shops.js';
 import { measureCapacity } from '../trial/capacity.js';
 import { runTrialIn, type Trial } from '../trial/run-trial.js';
 import type { SetUpOptions } from '../trial/set-up.js';
 import { isStarved, type Journal } from './journal.js';
-import { keyOfShop, listLadderSteps, readLadderVariant } from './ladder-steps.js';
 import {
   experimentOf,
   gainRows,
@@ -30,7 +30,6 @@ import {
   type PressureName,
   type RowDefinition,
 } from './pressures.js';
-import { measureShop, summarizeLadder, type Ladder, type Workbench } from './stage-capacity.js';
 import { figuresOf } from './stage-figures.js';
 import { inLanguage, type Text } from '../phrases.js';
 
@@ -38,16 +37,12 @@ export interface EvolutionOptions {
   readonly stages: readonly number[];
   /** `instance-dies` runs with any of them. */
   readonly pressures: readonly PressureName[];
-  /** How many times the capacity of each stage or variant is measured, each time in a newly started shop. May be 0. */
-  readonly capacityShops: number;
   /** Duration of the load during which an instance dies. */
   readonly seconds: number;
   /** Stores each finished measurement. Measurements that the journal already has are skipped. */
   readonly journal: Journal;
-  /** Runs the measurement of one shop or one stage, and shows its progress under `title`. */
+  /** Runs the measurement of one stage, and shows its progress under `title`. */
   readonly step: <T>(title: string, work: (report: (text: string) => void) => Promise<T>) => Promise<T>;
-  /** Receives the capacities so far after each round. A round measures every stage and variant once. */
-  readonly onRound: (ladder: Ladder) => void;
   /** Receives the measurements that were complete at Ctrl-C. */
   readonly onInterrupt: (partial: Evolution) => void;
 }
@@ -66,17 +61,21 @@ interface PressureResult {
   readonly figures?: StageFigures;
 }
 
+/** What a measurement needs: shops, the journal for its result, and a function that shows its progress. */
+interface Workbench {
+  readonly shops: ShopProvider;
+  readonly journal: Journal;
+  readonly tell: (text: string) => void;
+}
+
 const keyOfRun = ({ name }: Pressure, stage: number): string => `${name} at stage ${stage}`;
 
-/**
- * Measures the capacity of all stages, in several rounds. Then runs the same fault and overload experiments, which the
- * code calls pressures, against one stage after another.
- */
+/** Runs the same fault and overload experiments, which the code calls pressures, against one stage after another. */
 export function runEvolution(options: EvolutionOptions): Promise<Evolution> {
-  const { stages, pressures: names, capacityShops, seconds, journal, step, onRound, onInterrupt } = options;
+  const { stages, pressures: names, seconds, journal, step, onInterrupt } = options;
   const first = withDuration(readPressure('instance-dies'), seconds * 1_000);
   const others = pressureNames.filter((name) => name !== first.name && names.includes(name));
-  const pressures = names.length === 0 ? [] : [first, ...others.map(readPressure)];
+  const pressures = [first, ...others.map(readPressure)];
   const summarize = (): Evolution => {
     const results = stageNumbers(chartFolder)
       .map((stage) => pressures.map((pressure) => journal.find<PressureResult>(keyOfRun(pressure, stage))))
@@ -88,7 +87,6 @@ export function runEvolution(options: EvolutionOptions): Promise<Evolution> {
       recordedAt: journal.updatedAt,
       // The scenario weights in this experiment's file add up to 100, so they can be used as percentages.
       load: { requestsPerSecond, percent: { ...scenario, order: scenario.order ?? 0 }, seconds },
-      ...(capacityShops > 0 && summarizeLadder(journal)),
       stages: results.flatMap(({ figures }) => figures ?? []),
       matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
       runs,
@@ -97,12 +95,6 @@ export function runEvolution(options: EvolutionOptions): Promise<Evolution> {
   return withCleanup(async (cleanup) => {
     const shops = new OwnShops(cleanup);
     cleanup.onInterrupt(() => onInterrupt(summarize()));
-    const ladder = listLadderSteps().filter(({ stage }) => stages.includes(stage));
-    for (const [index, { variant: next, round }] of orderOfTrials(ladder, capacityShops).entries()) {
-      const key = keyOfShop(next, round);
-      if (!journal.isDone(key)) await step(key, (tell) => measureShop(next, key, { shops, journal, tell }));
-      if ((index + 1) % ladder.length === 0) onRound(summarizeLadder(journal));
-    }
     for (const stage of stages) {
       const missing = pressures.filter((pressure) => !journal.isDone(keyOfRun(pressure, stage)));
       if (missing.length > 0)
@@ -160,7 +152,7 @@ async function measureStage(stage: number, pressures: readonly Pressure[], bench
 
 /**
  * Returns the variant that runs a fault or overload experiment against a stage. If the experiment gives its request
- * rate as a percentage of capacity, the stage gets the same CPU quotas as in the capacity measurements. The percentage
+ * rate as a percentage of capacity, the stage gets its CPU quotas from `stage-capacity`. The percentage
  * does not refer to each stage's own capacity. It refers to the capacity of the experiment's first variant, which is
  * measured once, so all stages get the same rate.
  */
@@ -182,7 +174,9 @@ async function variantAt(
       );
     journal.add(key, capacity.rate);
   }
-  const { values } = readLadderVariant('capacity', stage);
+  const { values } =
+    readExperiment(openShipped('stage-capacity')).variants.find((one) => one.stage === stage) ?? {};
+  invariant(values !== undefined, 'stage-capacity has a variant for each stage');
   return withCapacity(source, { ...variant, stage, values }, journal.find<number>(key) ?? 0);
 }
 

@@ -46,22 +46,6 @@ async function databasesOn(state: StateFolder, servers: readonly string[]): Prom
   return (await Promise.all(lists)).flat();
 }
 
-/**
- * Vacuums and analyzes all databases of a shop, and switches autovacuum off for the rest of that shop's life. Otherwise
- * the writes of the warm-up would trigger autovacuum in the middle of the measurement, and its new table statistics
- * would invalidate all cached query plans.
- */
-export async function vacuumInAdvance({ host, state }: ExperimentShop): Promise<void> {
-  const primaries = await findPrimaries(host);
-  if (state === undefined || primaries === undefined) throw new Failure('The shop has no primary to vacuum.');
-  const vacuum = async (client: Client): Promise<void> => {
-    for (const text of ['ALTER SYSTEM SET autovacuum = off', 'SELECT pg_reload_conf()', 'VACUUM (ANALYZE)'])
-      await client.query(text);
-  };
-  for (const { port, name } of await databasesOn(state, primaries))
-    await asSuperuser(state, port, vacuum, name);
-}
-
 /** The databases on the primaries that hold a context. Undefined for a shop that is not the experiment's own, or has no primary. */
 export async function findDatabases(
   { host, state }: ExperimentShop,

@@ -1,6 +1,6 @@
 import { Failure } from '#client/failure.js';
 import type { CapacityReport, Doubt } from '#contract/console/experiment.js';
-import { findCapacity, type Capacity, type CapacityOptions } from '#shop-access/load/find-capacity.js';
+import { findCapacity } from '#shop-access/load/find-capacity.js';
 import { defaultMaxP99Ms } from '#load/capacity-search.js';
 import type { LoadPlan } from '#load/load-plan.js';
 import type { Variant } from '../file/experiment.js';
@@ -12,7 +12,6 @@ import { say } from '../result-phrases.js';
 
 export interface CapacitySearch {
   readonly capacity: CapacityReport;
-  readonly details: Capacity;
   readonly doubts: readonly Doubt[];
 }
 
@@ -24,14 +23,10 @@ export async function searchCapacity(
   { host, state, loadInCluster }: ExperimentShop,
   { load: { pods } }: Variant,
   plan: LoadPlan,
-  {
-    report,
-    warmUpMs,
-    afterWarmUp,
-  }: Pick<SetUpOptions, 'report'> & Pick<CapacityOptions, 'warmUpMs' | 'afterWarmUp'>,
+  { report }: Pick<SetUpOptions, 'report'>,
 ): Promise<CapacitySearch> {
   const loop = { ...plan.loop, connections: Math.max(minConnections, plan.loop.connections) };
-  const details = await findCapacity(
+  const { rate, range, bottleneck, probes } = await findCapacity(
     host,
     { ...plan, loop },
     {
@@ -39,20 +34,16 @@ export async function searchCapacity(
       maxRate: limits.maxRate,
       state,
       members: host.control.members,
-      warmUpMs,
-      afterWarmUp,
       send: pods === undefined ? undefined : loadInCluster?.(pods),
       report: (text) => report('load', say.findingCapacity(text)),
     },
   );
-  const { rate, range, bottleneck, probes } = details;
   // Without the processes of the shop, its own work would count as that of other programs.
   const doubts = state === undefined ? [] : doubtsOfMachine(probes.map(({ cpu }) => cpu));
   if (bottleneck.kind === 'generator')
     doubts.push({ code: 'load-late', text: `The limit was ${bottleneck.text}.` });
   return {
     capacity: { rate, range, bottleneck: bottleneck.text },
-    details,
     doubts: doubts.map(({ code, text }) => ({ code, text: `In the search for the capacity: ${text}` })),
   };
 }

@@ -40,8 +40,6 @@ export interface CapacityOptions {
    * first search on a new shop would find a lower capacity than later searches.
    */
   readonly warmsUpFully?: boolean | undefined;
-  /** Runs between the warm-up and the first measurement. */
-  readonly afterWarmUp?: (() => Promise<void>) | undefined;
   /** Adds probes far below the capacity, for a plot of latency against rate. */
   readonly withCurve?: boolean;
   readonly report: (text: string) => void;
@@ -96,7 +94,7 @@ const closedLoopOf = ({ clients }: Requests): Pick<LoadPlan, 'loop' | 'clients'>
 });
 
 /** Returns the number of service instances that have a CPU quota. */
-export function countLimitedInstances(state: StateFolder | undefined): number {
+function countLimitedInstances(state: StateFolder | undefined): number {
   const machines = (state && findLiveRun(state)?.machines?.machines) ?? [];
   return machines.filter(({ name }) => isInstance(name)).length;
 }
@@ -192,7 +190,6 @@ export async function findCapacity(
   };
   report('warm-up');
   await warmUp(host, plan, options);
-  if (options.afterWarmUp !== undefined) await options.afterWarmUp().then(recover);
   const { connections: _connections, ...estimateTimes } = estimate;
   const throughput = await estimateThroughput(async () => {
     const { load } = await run({ ...estimateTimes, ...closedLoopOf(plan) });

@@ -1,12 +1,16 @@
 import type { FigureUnit, TrialReport } from './experiment.js';
 import type { Counts } from './pulse.js';
 
-/** The same pressures at several stages, as `tristate evolution` measures them. */
-export interface Evolution {
+/** When, with which release and on which computer something was measured. */
+export interface Origin {
   /** ISO 8601. */
   readonly recordedAt: string;
   readonly version: string;
   readonly machine: { readonly cores: number; readonly memoryMb: number };
+}
+
+/** The same pressures at several stages, as `tristate evolution` measures them. The origin is that of `stages`. */
+export interface Evolution extends Origin {
   readonly load: {
     readonly requestsPerSecond: number;
     readonly seconds: number;
@@ -20,8 +24,8 @@ export interface Evolution {
   readonly runs: readonly MatrixRun[];
 }
 
-/** One figure under one pressure, at every stage. Lower is better. */
-export interface MatrixRow {
+/** One figure under one pressure, at every stage. Lower is better. Each row can be recorded separately. */
+export interface MatrixRow extends Origin {
   readonly id: string;
   readonly pressure: string;
   readonly measure: string;
@@ -32,13 +36,17 @@ export interface MatrixRow {
   readonly unit: FigureUnit;
   /** A stage withstands the pressure up to this value. Absent for a price without a limit. */
   readonly limit?: number;
-  /** In the order of `stages`. */
+  /** Names the default that prevents the `unguarded` values of the cells. */
+  readonly note?: string;
+  /** In the order of the stages. */
   readonly cells: readonly MatrixCell[];
 }
 
 export interface MatrixCell {
   readonly stage: number;
   readonly value: number | null;
+  /** The value in a second trial, without the default that protects the shop from this pressure. */
+  readonly unguarded?: number | null;
   /** price: a cost without a limit. doubtful: the run did not go as planned. */
   readonly rating: 'good' | 'partly' | 'bad' | 'price' | 'doubtful';
 }

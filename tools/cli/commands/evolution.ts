@@ -8,6 +8,7 @@ import type { Evolution } from '#contract/console/evolution.js';
 import { readConditions } from '#experiments/evolution/conditions.js';
 import { Journal } from '#experiments/evolution/journal.js';
 import { defaultPressures, pressureNames, type PressureName } from '#experiments/evolution/pressures.js';
+import { replacePressures } from '#experiments/evolution/replace-pressures.js';
 import { runEvolution } from '#experiments/evolution/run-evolution.js';
 import { splitList, toHalfWidth } from '#input/half-width.js';
 import { findName } from '#input/names.js';
@@ -63,9 +64,10 @@ export function addEvolution(program: Command): void {
 
 const help = `
 Pressures: ${pressureNames.join(', ')}.
-instance-dies always runs.
+instance-dies always runs, except with --record.
 
---record uses the journal evolution-journal.jsonl. Repeat the command to resume it.
+--record replaces the recorded rows of the chosen pressures, and keeps the other rows. It uses the journal
+evolution-journal.jsonl: repeat the command to resume it.
 
 Each shop starts with new data, in a folder of its own. A stage takes about three minutes. The load and the shop need CPU
 time: stop other programs first. --recorded shows an earlier run at once.
@@ -114,14 +116,14 @@ function report(result: Evolution, { html, json }: EvolutionOptions): void {
 }
 
 function reportInterrupted(partial: Evolution, options: EvolutionOptions): void {
-  if (partial.stages.length === 0)
+  if (partial.runs.length === 0)
     return tellInterrupted('before the first stage was measured, so there is no report');
   tellInterrupted('before the last stage was measured. These are the figures until then');
   report(partial, options);
 }
 
 function run(options: EvolutionOptions, journalFile: string | undefined): Promise<Evolution> {
-  const { stages, pressures = defaultPressures, seconds, json } = options;
+  const { stages, pressures = defaultPressures, seconds, json, record } = options;
   const progress = newProgress({ stream: json ? process.stderr : process.stdout });
   const journal = new Journal(readConditions(seconds), journalFile);
   if (journal.size > 0)
@@ -130,7 +132,7 @@ function run(options: EvolutionOptions, journalFile: string | undefined): Promis
     );
   return runEvolution({
     stages,
-    pressures,
+    pressures: record ? pressures : ['instance-dies', ...pressures],
     seconds,
     journal,
     step: (title, work) => progress.step(title, work),
@@ -140,7 +142,7 @@ function run(options: EvolutionOptions, journalFile: string | undefined): Promis
 
 /** The rename keeps the former recording intact if this process is killed. */
 function updateRecording(result: Evolution): void {
-  writeFileSync(`${recording}.next`, formatEvolution(result));
+  writeFileSync(`${recording}.next`, formatEvolution(replacePressures(readRecording(), result)));
   renameSync(`${recording}.next`, recording);
 }
 

@@ -17,6 +17,11 @@ export const pressureNames = Object.keys(experimentOf) as PressureName[];
 /** `rush` is close to the capacity of the later stages, so a single trial of it passes or fails by chance. */
 export const defaultPressures = pressureNames.filter((name) => name !== 'rush');
 
+/** The variant of a pressure's experiment that turns off the shop's protection. It runs as a second trial. */
+export const unguardedVariantOf: Partial<Record<PressureName, string>> = {
+  'many-reads': 'stage 5 with eventual',
+};
+
 export interface RowDefinition {
   readonly id: string;
   readonly pressure: string;
@@ -26,6 +31,8 @@ export interface RowDefinition {
   readonly figure: number;
   /** A stage withstands the pressure up to `good`, and does not from `bad` on. A price without a limit has none. */
   readonly limits?: { readonly good: number; readonly bad: number };
+  /** A row with a note also has the figure of the trial in `unguardedVariantOf`, which the note explains. */
+  readonly note?: string;
 }
 
 const failedPercent = { good: 5, bad: 60 };
@@ -55,6 +62,15 @@ export const gainRows: readonly RowDefinition[] = [
     run: 'database-hangs',
     figure: 0,
     limits: { good: 7_000, bad: 9_000 },
+  },
+  {
+    id: 'stale-reads',
+    pressure: 'Replicas lag',
+    measure: 'stale reads of a new order',
+    run: 'many-reads',
+    figure: 1,
+    limits: { good: 0, bad: 1 },
+    note: 'The default level, read-your-writes, prevents the stale reads of the level eventual.',
   },
   {
     id: 'searches',
@@ -107,14 +123,6 @@ export const gainRows: readonly RowDefinition[] = [
 ];
 
 export const priceRows: readonly RowDefinition[] = [
-  {
-    id: 'stale-reads',
-    pressure: 'Replicas lag',
-    measure: 'stale reads at level eventual',
-    run: 'many-reads',
-    figure: 1,
-    limits: { good: 0, bad: 1 },
-  },
   {
     id: 'latency',
     pressure: 'Order latency',

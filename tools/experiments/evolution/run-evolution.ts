@@ -1,5 +1,5 @@
 import { Failure } from '#client/failure.js';
-import type { Evolution, MatrixRow, MatrixRun, StageFigures } from '#contract/console/evolution.js';
+import type { Evolution, MatrixRow, MatrixRun, Origin, StageFigures } from '#contract/console/evolution.js';
 import type { TrialPhase } from '#contract/console/experiment.js';
 import { withCleanup } from '#shop-access/cleanup.js';
 import { requireResponses } from '#shop-access/observe/require-responses.js';
@@ -27,6 +27,7 @@ import {
   pressureNames,
   priceRows,
   rate,
+  unguardedVariantOf,
   type PressureName,
   type RowDefinition,
 } from './pressures.js';
@@ -35,7 +36,6 @@ import { inLanguage, type Text } from '../phrases.js';
 
 export interface EvolutionOptions {
   readonly stages: readonly number[];
-  /** `instance-dies` runs with any of them. */
   readonly pressures: readonly PressureName[];
   /** Duration of the load during which an instance dies. */
   readonly seconds: number;
@@ -52,6 +52,7 @@ interface Pressure {
   readonly name: PressureName;
   readonly source: Source;
   readonly variant: Variant;
+  readonly unguarded: Variant | undefined;
   readonly figures: readonly Figure[];
 }
 
@@ -59,6 +60,8 @@ interface Pressure {
 interface PressureResult {
   readonly run: MatrixRun;
   readonly figures?: StageFigures;
+  /** The figures of the pressure's unguarded variant. */
+  readonly unguarded?: MatrixRun['figures'];
 }
 
 /** What a measurement needs: shops, the journal for its result, and a function that shows its progress. */
@@ -74,22 +77,22 @@ const keyOfRun = ({ name }: Pressure, stage: number): string => `${name} at stag
 export function runEvolution(options: EvolutionOptions): Promise<Evolution> {
   const { stages, pressures: names, seconds, journal, step, onInterrupt } = options;
   const first = withDuration(readPressure('instance-dies'), seconds * 1_000);
-  const others = pressureNames.filter((name) => name !== first.name && names.includes(name));
-  const pressures = [first, ...others.map(readPressure)];
+  const pressures = pressureNames
+    .filter((name) => names.includes(name))
+    .map((name) => (name === first.name ? first : readPressure(name)));
   const summarize = (): Evolution => {
     const results = stageNumbers(chartFolder)
       .map((stage) => pressures.map((pressure) => journal.find<PressureResult>(keyOfRun(pressure, stage))))
       .flatMap((ofStage) => (ofStage.every((result) => result !== undefined) ? ofStage : []));
-    const runs = results.map(({ run }) => run);
+    const origin = { ...describeRecording(), recordedAt: journal.updatedAt };
     const { rate: requestsPerSecond, scenario } = first.variant.load;
     return {
-      ...describeRecording(),
-      recordedAt: journal.updatedAt,
+      ...origin,
       // The scenario weights in this experiment's file add up to 100, so they can be used as percentages.
       load: { requestsPerSecond, percent: { ...scenario, order: scenario.order ?? 0 }, seconds },
       stages: results.flatMap(({ figures }) => figures ?? []),
-      matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, runs)),
-      runs,
+      matrix: [...gainRows, ...priceRows].flatMap((row) => toRow(row, pressures, results, origin)),
+      runs: results.map(({ run }) => run),
     };
   };
   return withCleanup(async (cleanup) => {
@@ -108,7 +111,8 @@ function readPressure(name: PressureName): Pressure {
   const { source, variants, figures } = readExperiment(openShipped(experimentOf[name]));
   const [variant] = variants;
   invariant(variant !== undefined, 'each experiment has a variant');
-  return { name, source, variant, figures };
+  const unguarded = variants.find((one) => one.name === unguardedVariantOf[name]);
+  return { name, source, variant, unguarded, figures };
 }
 
 /** Stretches all times of a pressure, so that its load has this duration. */
@@ -137,13 +141,18 @@ async function measureStage(stage: number, pressures: readonly Pressure[], bench
     const report = (phase: TrialPhase, detail: Text): void =>
       tell(`${name}, ${phase} ${inLanguage('en', detail)}`.trimEnd());
     const variant = await variantAt(stage, pressure, bench, report);
-    const trial = await runTrialIn(shops, variant, { figures, settleMs: settleMs.usual, report });
+    const options = { figures, settleMs: settleMs.usual, report };
+    const trial = await runTrialIn(shops, variant, options);
+    const unguarded =
+      pressure.unguarded && (await runTrialIn(shops, { ...pressure.unguarded, stage }, options)).report;
     const { order: _order, latencies: _latencies, course, ...kept } = trial.report;
+    const doubts = [...kept.doubts, ...(unguarded?.doubts ?? [])];
     const result: PressureResult = {
-      run: { experiment: experimentOf[name], stage, ...kept, course: { ...course, servedBy: {} } },
+      run: { experiment: experimentOf[name], stage, ...kept, doubts, course: { ...course, servedBy: {} } },
       ...(name === 'instance-dies' && { figures: toStageFigures(stage, trial) }),
+      ...(unguarded && { unguarded: unguarded.figures }),
     };
-    journal.add(keyOfRun(pressure, stage), result, kept.doubts);
+    journal.add(keyOfRun(pressure, stage), result, doubts);
     // Half-done orders would break the invariants of the following runs.
     if (kept.invariants?.ok !== true || (kept.figures['half-done-orders'] ?? 0) > 0) await shops.discard();
   }
@@ -197,16 +206,26 @@ function toStageFigures(
   };
 }
 
-function toRow(row: RowDefinition, pressures: readonly Pressure[], runs: readonly MatrixRun[]): MatrixRow[] {
+function toRow(
+  row: RowDefinition,
+  pressures: readonly Pressure[],
+  results: readonly PressureResult[],
+  origin: Origin,
+): MatrixRow[] {
   const figure = pressures.find(({ name }) => name === row.run)?.figures[row.figure];
   if (figure === undefined) return [];
-  const { id, pressure, measure, limits } = row;
+  const { id, pressure, measure, limits, note } = row;
   const experiment = experimentOf[row.run];
-  const cells = runs
-    .filter((run) => run.experiment === experiment)
-    .map(({ stage, figures, doubts }) => {
+  const cells = results
+    .filter(({ run }) => run.experiment === experiment)
+    .map(({ run: { stage, figures, doubts }, unguarded }) => {
       const value = figures[keyOf(figure)] ?? null;
-      return { stage, value, rating: rate(row, value, doubts.length > 0) };
+      return {
+        stage,
+        value,
+        ...(note !== undefined && { unguarded: unguarded?.[keyOf(figure)] ?? null }),
+        rating: rate(row, value, doubts.length > 0),
+      };
     });
   return [
     {
@@ -217,6 +236,8 @@ function toRow(row: RowDefinition, pressures: readonly Pressure[], runs: readonl
       experiment,
       unit: definitionOf(figure).unit,
       ...(limits !== undefined && { limit: limits.good }),
+      ...(note !== undefined && { note }),
+      ...origin,
       cells,
     },
   ];

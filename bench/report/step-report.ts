@@ -39,9 +39,13 @@ const describeMethod = ({ plan }: StepResult): string =>
  * median CPU load of the busiest machine before the step, for a shop with quotas.
  */
 export function renderComparisons(): string {
-  const lines = readSteps().map(({ comparison, sides }) => {
+  const lines = readSteps().map(({ machine, comparison, sides }) => {
     const loads = sides[0]!.runs.flatMap(({ busyPercent }) => Object.values(busyPercent).slice(0, 1));
-    const shown = { ...comparison, busyPercent: loads.length > 0 ? median(loads) : undefined };
+    const shown = {
+      ...comparison,
+      version: machine.version,
+      busyPercent: loads.length > 0 ? median(loads) : undefined,
+    };
     return JSON.stringify(shown, (key, value: unknown) => (unshownFields.has(key) ? undefined : value));
   });
   return `[\n${lines.join(',\n')}\n]\n`;

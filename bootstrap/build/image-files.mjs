@@ -5,6 +5,7 @@ import { isBundled, listMainModules, listOwnFiles } from './programs.mjs';
 export const listConsoleFiles = () => [
   'dist/stage-plans.json',
   ...listFiles('dist/console', ''),
+  'tools/console/page/recorded/comparisons.json',
   'tools/console/page/recorded/evolution.json',
   // The experiments that the console runs, the values that they are checked against, and the style of their reports.
   ...listFiles('experiments', '.yaml'),

@@ -31,6 +31,14 @@ export function formatFigure(value: number | null, unit: FigureUnit): string {
   return value === null ? '–' : partsOf(value, unit).join('');
 }
 
+/** A figure as exact as a single trial supports: counts and percentages are whole, and the rest has one digit. */
+export function formatRoughly(value: number | null, unit: FigureUnit): string {
+  if (value === null) return formatFigure(value, unit);
+  const isWhole = (unit === 'count' || unit === 'percent') && value >= 1;
+  const rounded = isWhole ? Math.round(value) : Number(value.toPrecision(1));
+  return formatFigure(unit === 'percent' && value < 100 ? Math.min(rounded, 99) : rounded, unit);
+}
+
 /** `12–15 ms`; empty if all rounds read the same. */
 export function formatRange({ min, max }: Spread, unit: FigureUnit): string {
   const [[low], [high, sign]] = [partsOf(min, unit, max), partsOf(max, unit)];

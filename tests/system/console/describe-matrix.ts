@@ -4,14 +4,17 @@ import { afterEach, expect } from '@jest/globals';
 import type { Evolution } from '#contract/console/evolution.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { formatFigure } from '#rendering/figure-text.js';
+import { stagesOf, stateNames, tileAt, withThroughput } from '#rendering/matrix.js';
 import { itIf } from '../../support/run/it-if.js';
 import type { ConsoleUnderTest } from './describe-console.js';
 import { expectReadableEverywhere, type Appearance } from './describe-screens.js';
 import type { WatchedPage } from './watched-page.js';
 
-export const recording = JSON.parse(
-  readFileSync(path.join(repositoryRoot, 'tools/console/page/recorded/evolution.json'), 'utf8'),
-) as Evolution;
+const read = (name: string) =>
+  JSON.parse(readFileSync(path.join(repositoryRoot, `tools/console/page/recorded/${name}.json`), 'utf8'));
+export const recording = read('evolution') as Evolution;
+const rows = withThroughput(recording.matrix, read('comparisons'));
+const countCells = (shown: typeof rows): number => shown.flatMap(({ cells }) => cells).length;
 
 /** The matrix of the Stages screen, with the recorded figures. */
 export function describeMatrix(console: () => ConsoleUnderTest, { theme, language }: Appearance): void {
@@ -24,13 +27,20 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
   };
   afterEach(() => watched.close());
 
-  itIfRecorded('shows every recorded figure on one projector screen, and loads no run', async () => {
+  itIfRecorded('shows every change and its legend on one projector screen, and loads no run', async () => {
     const page = await open('&present&rows=memory');
     const shown = await page.locator('[data-cell]').allInnerTexts();
-    const recorded = recording.matrix.flatMap(({ cells, unit }) =>
-      cells.map(({ value }) => formatFigure(value, unit)),
-    );
-    expect(shown.map((text) => text.split('\n')[0]?.replace(' ?', ''))).toEqual(recorded);
+    const tiles = rows.flatMap((row) => row.cells.map(({ stage }) => tileAt(row, stage)));
+    expect(shown.map((text) => text.split('\n').at(-1))).toEqual(tiles.map(({ figure = '' }) => figure));
+    const statesOf = async (selector: string): Promise<Set<string>> => {
+      const classes = await page
+        .locator(selector)
+        .evaluateAll((all) => all.flatMap((one) => [...one.classList]));
+      return new Set(classes.filter((name) => name in stateNames));
+    };
+    expect(await statesOf('.ratings .rating')).toEqual(await statesOf('.matrix td'));
+    for (const stage of stagesOf(rows).slice(1))
+      expect(await page.locator(`.matrix .cured[data-stage="${stage}"]`).count()).toBeGreaterThan(0);
     expect(await watched.look()).toMatchObject({
       hiddenWidth: 0,
       hiddenHeight: 0,
@@ -49,21 +59,24 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
 
   itIfRecorded('opens the whole matrix at an address that names an unknown row and cell', async () => {
     const page = await open('&present&rows=unknown&cell=unknown-8');
-    expect(await page.locator('[data-cell]:visible').count()).toBe(
-      recording.matrix.length * recording.stages.length,
-    );
+    expect(await page.locator('[data-cell]:visible').count()).toBe(countCells(rows));
     expect(watched.problems).toEqual([]);
   });
 
   itIfRecorded('reveals the rows up to the one that the address names', async () => {
-    const page = await open(`&present&rows=${recording.matrix[1]!.id}`);
-    expect(await page.locator('[data-cell]:visible').count()).toBe(2 * recording.stages.length);
+    const page = await open(`&present&rows=${rows[1]!.id}`);
+    expect(await page.locator('[data-cell]:visible').count()).toBe(countCells(rows.slice(0, 2)));
+  });
+
+  itIfRecorded('opens the comparison behind a gain in throughput', async () => {
+    const page = await open('');
+    await page.locator('[data-cell=throughput-2]').click();
+    expect(await page.locator('.comparison-slide').getAttribute('data-step')).toBe('own-database');
   });
 
   itIfRecorded('shows each comparison with its rates, its ratio, its range and its command', async () => {
     const page = await open('');
-    const file = path.join(repositoryRoot, 'tools/console/page/recorded/comparisons.json');
-    for (const { name, before, after, ratio } of JSON.parse(readFileSync(file, 'utf8'))) {
+    for (const { name, before, after, ratio } of read('comparisons')) {
       const textsOf = (selector: string) => page.locator(`[data-step=${name}] ${selector}`).allInnerTexts();
       expect(await textsOf('.value')).toEqual(
         [before, after].map(({ perSecond }) => formatFigure(perSecond, 'per-second')),

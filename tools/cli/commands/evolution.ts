@@ -15,6 +15,7 @@ import { findName } from '#input/names.js';
 import { planStage } from '#launcher/plan/plan-stage.js';
 import { chartFolder, repositoryRoot } from '#launcher/repository.js';
 import { listStages, stageNumbers } from '#launcher/plan/topology.js';
+import type { StepRatio } from '#rendering/matrix.js';
 import { duration, jsonOption, noUrlOption, printJson } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import { renderEvolution } from '../reports/evolution-html.js';
@@ -33,6 +34,7 @@ interface EvolutionOptions {
 }
 
 const recording = join(repositoryRoot, 'tools/console/page/recorded/evolution.json');
+const comparisonsFile = join(repositoryRoot, 'tools/console/page/recorded/comparisons.json');
 const recordingJournal = join(repositoryRoot, 'evolution-journal.jsonl');
 
 export function addEvolution(program: Command): void {
@@ -107,12 +109,13 @@ async function evolution(options: EvolutionOptions): Promise<void> {
   if (!recorded && result.stages.some(({ invariants }) => !invariants.ok)) process.exitCode = 1;
 }
 
-function report(result: Evolution, { html, json }: EvolutionOptions): void {
+function report(result: Evolution, { html, json, recorded }: EvolutionOptions): void {
+  const comparisons = recorded ? (JSON.parse(readFileSync(comparisonsFile, 'utf8')) as StepRatio[]) : [];
   if (json) printJson(result);
-  else process.stdout.write(`\n${describeEvolution(result)}\n`);
+  else process.stdout.write(`\n${describeEvolution(result, comparisons)}\n`);
   // After the figures are printed, so that a full disk does not lose them.
   if (html !== undefined)
-    writeOutputFile(html, renderEvolution(result, listStages(chartFolder).map(planStage)));
+    writeOutputFile(html, renderEvolution(result, listStages(chartFolder).map(planStage), comparisons));
 }
 
 function reportInterrupted(partial: Evolution, options: EvolutionOptions): void {

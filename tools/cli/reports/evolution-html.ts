@@ -3,8 +3,9 @@ import type { StagePlan } from '#contract/console/stage-plans.js';
 import { escapeHtml } from '#rendering/escape-html.js';
 import { drawArchitecture, heightOfAll } from '#rendering/architecture/draw.js';
 import { drawConfirmedOrders } from '#rendering/confirmed-orders.js';
+import { withThroughput, type StepRatio } from '#rendering/matrix.js';
 import { toSvgText } from '#rendering/shape.js';
-import { describeLoad, describeMachine, formatGap } from './evolution-text.js';
+import { describeLoad, formatGap, listNotes } from './evolution-text.js';
 import { evolutionStyle } from './evolution-style.js';
 import { whole } from '#rendering/figures.js';
 import { renderMatrix, renderRuns } from './matrix-html.js';
@@ -13,18 +14,25 @@ import { renderReportPage } from '#rendering/report-page.js';
 const outcomes = ['success', 'failure', 'timeout'] as const;
 
 /** All stages on one page: without scripts, fonts or requests to the network, and with a style for printing. */
-export function renderEvolution(evolution: Evolution, plans: readonly StagePlan[]): string {
+export function renderEvolution(
+  evolution: Evolution,
+  plans: readonly StagePlan[],
+  comparisons: readonly StepRatio[] = [],
+): string {
   const title = 'One shop, ten architectures';
-  const titles = plans.map(({ number, name }) => ({ number, title: titleOf(name) }));
+  const rows = withThroughput(evolution.matrix, comparisons);
+  const instanceDies = [
+    '<h2>An instance dies</h2>',
+    `<p>${escapeHtml(describeLoad(evolution))}</p>`,
+    renderTable(evolution, plans),
+  ];
   return renderReportPage(title, evolutionStyle, [
     marks,
     `<header><h1>${title}</h1>`,
     '<p>Which pressures does each stage withstand, and at what price? Select a cell to see its measured run.</p></header>',
-    renderMatrix(evolution, titles),
-    `<p class="muted note">${escapeHtml(describeMachine(evolution))}</p>`,
-    '<h2>An instance dies</h2>',
-    `<p>${escapeHtml(describeLoad(evolution))}</p>`,
-    renderTable(evolution, plans),
+    renderMatrix(rows, evolution.matrix),
+    `<p class="muted note">${listNotes(rows, evolution).map(escapeHtml).join('<br>')}</p>`,
+    ...(evolution.stages.length > 0 ? instanceDies : []),
     ...plans.map((plan) => renderStage(plan, plans, evolution)),
     ...renderRuns(evolution),
   ]);

@@ -16,6 +16,7 @@ figure { padding: 0.6rem 0.8rem; background: var(--card); border: 1.5px solid va
 figcaption { font-size: 0.86rem; }
 dl { display: grid; gap: 0.7rem; }
 dt { font-weight: 650; }
+#matrix { margin-top: 1rem; }
 .note { margin: -1.6rem 0 2.5rem; font-size: 0.86rem; }
 .run { display: none; position: fixed; inset: 0; padding: 1rem; overflow: auto; background: #0008; place-items: center; }
 .run:target { display: grid; }

@@ -2,45 +2,46 @@ import type { Evolution, MatrixRow, MatrixRun } from '#contract/console/evolutio
 import { escapeHtml } from '#rendering/escape-html.js';
 import { plotTimeSeries, plotWords } from '#rendering/time-series-plots.js';
 import { formatFigure } from '#rendering/figure-text.js';
-import { cellStyleOf, changeAt, drawRow } from '#rendering/matrix.js';
+import {
+  describeOtherwise,
+  drawRow,
+  legendOf,
+  stageNames,
+  stagesOf,
+  stateNames,
+  tileAt,
+  type ShownRow,
+} from '#rendering/matrix.js';
 import { toSvgText } from '#rendering/shape.js';
 import { renderPlot } from '#rendering/report-page.js';
 
 const anchorOf = (experiment: string, stage: number): string => `${experiment}-at-${stage}`;
 
-/** Pressures by stages. Each cell links to its run. */
-export function renderMatrix(
-  { stages, matrix }: Evolution,
-  titles: readonly { readonly number: number; readonly title: string }[],
-): string {
-  const head = stages.map(({ stage }) => {
-    const title = titles.find(({ number }) => number === stage)?.title ?? '';
-    return `<th scope="col"><b>${stage}</b> ${escapeHtml(title)}</th>`;
+/** Pressures by stages. Each cell of `matrix` links to its run. */
+export function renderMatrix(rows: readonly ShownRow[], matrix: readonly MatrixRow[]): string {
+  const stages = stagesOf(rows);
+  const head = stages.map((stage) => `<th scope="col"><b>${stage}</b> ${stageNames[stage - 1]}</th>`);
+  const lines = rows.map((row) => {
+    const experiment = matrix.find(({ id }) => id === row.id)?.experiment;
+    const cells = stages.map((stage) => renderCell(row, stage, experiment));
+    return `<tr><th scope="row">${escapeHtml(row.pressure)} <small>${escapeHtml(row.measure)}</small></th>${cells.join('')}</tr>`;
   });
-  const group = (title: string, isGain: boolean): string => {
-    const rows = matrix.filter((row) => row.isGain === isGain).map(renderRow);
-    const heading = `<tr><th scope="rowgroup" colspan="${stages.length + 1}">${title}</th></tr>`;
-    return rows.length === 0 ? '' : `<tbody>${heading}${rows.join('\n')}</tbody>`;
-  };
+  const legend = legendOf(rows).map((state) => `<span class="rating ${state}">${stateNames[state]}</span>`);
   return [
-    '<p id="matrix"><span class="rating good">withstands</span> <span class="rating bad">suffers</span>',
-    '<span class="rating cured">cured here</span> <span class="rating broken">broken here</span></p>',
+    `<p id="matrix" class="ratings">${legend.join(' ')}</p>`,
     '<div class="wide"><table class="matrix">',
     `<thead><tr><th scope="col">Stage</th>${head.join('')}</tr></thead>`,
-    group('Pressure · lower is better', true),
-    group('Price', false),
-    '</table></div>',
+    `<tbody>${lines.join('\n')}</tbody></table></div>`,
   ].join('\n');
 }
 
-function renderRow(row: MatrixRow): string {
-  const cells = row.cells.map(({ stage, value, rating }, index) => {
-    const change = changeAt(row, index);
-    const text = `${formatFigure(value, row.unit)}${rating === 'doubtful' ? ' ?' : ''}`;
-    const link = `<a href="#${anchorOf(row.experiment, stage)}">${text}${change === undefined ? '' : `<small>${change}</small>`}</a>`;
-    return `<td data-stage="${stage}" class="${rating} ${change ?? ''}" style="${cellStyleOf(row, index)}">${link}</td>`;
-  });
-  return `<tr><th scope="row">${escapeHtml(row.pressure)} <small>${escapeHtml(row.measure)}</small></th>${cells.join('')}</tr>`;
+function renderCell(row: ShownRow, stage: number, experiment: string | undefined): string {
+  const tile = tileAt(row, stage);
+  const { state, figure = '', otherwise, sharePercent = 0 } = tile;
+  const text = (otherwise === undefined ? '' : `<small>${describeOtherwise(tile)}</small>`) + figure;
+  const link =
+    experiment === undefined || state === 'unmeasured' ? '' : ` href="#${anchorOf(experiment, stage)}"`;
+  return `<td data-stage="${stage}" class="${state}${figure && ' figure'}" style="--share: ${sharePercent}%"><a${link} title="${stateNames[state]}">${text}</a></td>`;
 }
 
 /** Each run is hidden until a cell links to it. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { comparisonNames } from '#contract/console/comparison.js';
 import { drawArchitecture, heightOfAll } from '#rendering/architecture/draw.js';
-import { changeAt } from '#rendering/matrix.js';
+import { changeAt, throughputSteps } from '#rendering/matrix.js';
 import { toSvgText } from '#rendering/shape.js';
 import { comparedSteps, fillFigures, verdictOf } from '../stages/compared-steps.js';
 import { describeStep } from '../stages/compared-texts.js';
@@ -136,8 +136,10 @@ it('marks as overloaded the part that was the measured bottleneck', () => {
 });
 
 it('claims only the cures and prices that the matrix has', () => {
-  const changes = steps.flatMap(({ row, sides }) => (row ? changeAt(row, sides[1].stage - 1) : []));
+  const changes = steps.flatMap(({ row, sides }) => (row ? changeAt(row, sides[1].stage) : []));
   expect(changes).toEqual(['cured', 'cured', 'cured', 'cured']);
+  const ratios = throughputSteps.map((step) => steps.find(({ name }) => name === step).ratio);
+  expect(ratios.map(verdictOf)).toEqual(['gain', 'gain']);
   expect(recording.stages[9].processes).toBeGreaterThan(recording.stages[8].processes);
   expect(figureOf('latency', 9)).toBeGreaterThan(figureOf('latency', 8));
 });

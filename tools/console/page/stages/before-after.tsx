@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { formatFigure } from '#rendering/figure-text.js';
+import { formatFigure, formatRoughly } from '#rendering/figure-text.js';
 import { Bars } from '../parts/bars.js';
 import { Command } from '../parts/command.js';
 import { language } from '../shell/language.js';
@@ -27,7 +27,7 @@ function BeforeAfter({ step }: { readonly step: ComparedStep }): JSX.Element {
   const bars = sides.map(({ stage, value, failed }, index) => ({
     label: t.side(stage, index === 0 ? before : after) + (failed ? t.failed(failed) : ''),
     value: value ?? 0,
-    text: formatFigure(value, row?.unit ?? 'per-second'),
+    text: row ? formatRoughly(value, row.unit) : formatFigure(value, 'per-second'),
   }));
   const costs = (['processes', 'loneMs'] as const).flatMap((cost, index) => {
     const values = sides.map((side) => formatFigure(side[cost] ?? null, priceUnits[cost]));

@@ -9,6 +9,7 @@ import { TimeSeriesPlots, Warnings } from '../experiments/trial.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
 import { call } from '../shell/api.js';
+import { language } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { texts, textsOf } from './matrix-texts.js';
@@ -19,6 +20,13 @@ interface CellRunProps {
   /** Of the cell in its row. */
   readonly index: number;
   readonly close: () => void;
+}
+
+const mbPerGb = 1_024;
+
+function describeOrigin({ recordedAt, machine, version }: MatrixRow): string {
+  const date = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' }).format(new Date(recordedAt));
+  return texts().recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb), version);
 }
 
 /** The figure of a cell beside those of the other stages, and its recorded run in the scales of the whole row. */
@@ -53,6 +61,7 @@ export function CellRun({ row, index, close }: CellRunProps): JSX.Element {
             <TimeSeriesPlots series={run.course} compared={runs.value.map(({ course }) => course)} />
           </>
         )}
+        <p class="muted hint">{describeOrigin(row)}</p>
         <Link to={`/experiments/${row.experiment}`}>{t.experiment}</Link>
       </div>
     </Dialog>

@@ -2,10 +2,11 @@ import type { ComparedShop, Comparison, Ratio } from '#contract/console/comparis
 import type { Evolution, MatrixRow } from '#contract/console/evolution.js';
 import { sumOf } from '#contract/console/latencies.js';
 import { maxOutliers } from '#load/compare-rounds.js';
-import { formatFigure } from '#rendering/figure-text.js';
+import { formatFigure, formatRoughly } from '#rendering/figure-text.js';
 
 type RecordedShop = Omit<ComparedShop, 'memoryMb' | 'bottleneck'>;
 interface RecordedComparison extends Pick<Comparison, 'name' | 'condition' | 'ratio'> {
+  readonly version: string;
   readonly before: RecordedShop;
   readonly after: RecordedShop;
   /** The CPU load of the busiest machine before the step. */
@@ -83,7 +84,7 @@ export function fillFigures(text: string, recording: Figures): string {
       return run?.course ? String(sumOf(Object.values(run.course.outcomes).flat())) : placeholder;
     }
     const cell = row?.cells.find(({ stage, rating }) => stage === Number(key) && rating !== 'doubtful');
-    return row && cell ? formatFigure(cell.value, row.unit) : placeholder;
+    return row && cell ? formatRoughly(cell.value, row.unit) : placeholder;
   };
   return text.replaceAll(/\{(\S+) (\S+?)\}/g, fill).replaceAll(/^.*\{.*\n?/gm, '');
 }

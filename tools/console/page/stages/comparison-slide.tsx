@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Ratio } from '#contract/console/comparison.js';
-import { formatFigure } from '#rendering/figure-text.js';
+import { formatRoughly } from '#rendering/figure-text.js';
 import { Bars, type Bar } from '../parts/bars.js';
 import { language } from '../shell/language.js';
 import { formatRatio, verdictOf, type ComparedStep } from './compared-steps.js';
@@ -28,7 +28,7 @@ export function ComparisonSlide({ step }: { readonly step: ComparedStep }): JSX.
     label: t.side(stage, index === 0 ? before : after) + (failed ? t.failed(failed) : ''),
     ...(ratio
       ? barOf(index === 0 ? undefined : ratio)
-      : { value: value ?? 0, text: formatFigure(value, row?.unit ?? 'count') }),
+      : { value: value ?? 0, text: formatRoughly(value, row?.unit ?? 'count') }),
   }));
   return (
     <section class="before-after comparison-slide" data-step={name}>

@@ -1,43 +1,35 @@
 import type { JSX } from 'preact';
+import { legendOf, stagesOf, versionsOf } from '#rendering/matrix.js';
 import { Command } from '../parts/command.js';
 import { parameter } from '../shell/address.js';
-import { language } from '../shell/language.js';
 import { plans } from './chosen-stage.js';
 import { Matrix } from './matrix.js';
-import { texts } from './matrix-texts.js';
-import type { Recording } from './recording.js';
-
-const mbPerGb = 1_024;
-
-function describeOrigin({ recordedAt, machine, version }: Recording): string {
-  const date = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' }).format(new Date(recordedAt));
-  return texts().recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb), version);
-}
+import { texts, textsOf } from './matrix-texts.js';
+import { rowsOf, type Recording } from './recording.js';
 
 /** The matrix of all stages, with its legend and its origin. */
 export function Comparison({ recording }: { readonly recording: Recording }): JSX.Element {
   const t = texts();
-  const { stages, matrix } = recording;
-  const missing = plans.value.flatMap(({ number }) =>
-    stages.some(({ stage }) => stage === number) ? [] : number,
-  );
-  const hasDoubts = matrix.some(({ cells }) => cells.some(({ rating }) => rating === 'doubtful'));
+  const rows = rowsOf(recording);
+  const stages = stagesOf(recording.matrix);
+  const missing = plans.value.flatMap(({ number }) => (stages.includes(number) ? [] : number));
   return (
     <section class="stage-comparison">
       <header>
         <h1>{t.heading}</h1>
-        <p>
-          <span class="rating good">{t.withstands}</span> <span class="rating bad">{t.suffers}</span>{' '}
-          <span class="rating cured">{t.legend.cured}</span>{' '}
-          <span class="rating broken">{t.legend.broken}</span>
-        </p>
+        <p class="muted">{t.method(versionsOf(rows))}</p>
       </header>
-      <Matrix recording={recording} focus={Number(parameter('focus'))} />
-      <p class="muted">
-        {t.method} {hasDoubts && `· ${t.doubtful}`}
+      <p class="ratings">
+        {legendOf(rows).map((state) => (
+          <span key={state} class={`rating ${state}`}>
+            {t.states[state]}
+          </span>
+        ))}
       </p>
+      <Matrix recording={recording} focus={Number(parameter('focus'))} />
+      <p class="muted">{rows.flatMap((row) => textsOf(row).note ?? []).join(' ')}</p>
       <p class="muted hint">
-        {t.opens} {describeOrigin(recording)} {missing.length === 0 ? t.again : t.missing(missing.join(', '))}{' '}
+        {t.opens} {missing.length === 0 ? t.again : t.missing(missing.join(', '))}{' '}
         <Command text="npx tristate evolution --record" /> {t.asFile}{' '}
         <Command text="npx tristate evolution --recorded --html stages.html" />
       </p>

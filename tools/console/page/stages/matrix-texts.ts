@@ -1,25 +1,18 @@
-import type { MatrixRow } from '#contract/console/evolution.js';
-import { stageNames } from '#rendering/matrix.js';
+import { stageNames, stateNames, type ShownRow } from '#rendering/matrix.js';
 import { language, translations } from '../shell/language.js';
 
 export const texts = translations(
   {
     heading: 'What each stage cures and breaks',
     stages: stageNames,
-    method: "Each cell is one run, in the stage's default shop",
+    method: (versions: string) => `Default shops · Tristate ${versions}`,
     stage: 'Stage',
-    pressure: 'Pressure · lower is better',
-    price: 'Price',
-    changes: { cured: 'cured', eased: 'eased', broken: 'broken' },
-    withstands: 'withstands',
-    suffers: 'suffers',
-    legend: { cured: 'cured here', broken: 'broken here' },
+    states: stateNames,
     atEachStage: (measure: string) => `At each stage: ${measure}`,
     limit: (figure: string) => `A stage withstands up to ${figure}.`,
     requests: 'The requests of this run. They can all succeed while the figure above is bad.',
     lowerIsBetter: 'Lower is better.',
-    opens: 'Each cell opens its run.',
-    doubtful: '? marks a run that did not go as planned.',
+    opens: 'Each cell opens its measurement.',
     recorded: (date: string, cores: number, memoryGb: number, version: string) =>
       `Recorded on ${date} with Tristate ${version}, on ${cores} cores with ${memoryGb} GB of memory.`,
     missing: (stages: string) => `Not recorded yet: stage ${stages}. To record all stages on this machine:`,
@@ -32,20 +25,25 @@ export const texts = translations(
   {
     heading: '每个阶段解决了什么、带来什么新问题',
     stages: '单进程,独立库,集群,负载均衡,读写分离,搜索,缓存,分库,应用拆分,微服务'.split(','),
-    method: '每格运行一次，使用该阶段的默认商店',
+    method: (versions: string) => `默认配置 · Tristate ${versions}`,
     stage: '阶段',
-    pressure: '压力 · 越低越好',
-    price: '代价',
-    changes: { cured: '解决', eased: '缓解', broken: '新问题' },
-    withstands: '经得住',
-    suffers: '受影响',
-    legend: { cured: '这一步解决', broken: '这一步的新问题' },
+    states: {
+      cured: '这一步解决',
+      eased: '缓解',
+      prevented: '已防住',
+      broken: '这一步的新问题',
+      good: '经得住',
+      partly: '部分经得住',
+      bad: '受影响',
+      price: '代价',
+      doubtful: '结果存疑',
+      unmeasured: '未测量',
+    },
     atEachStage: (measure: string) => `各阶段：${measure}`,
     limit: (figure: string) => `不超过 ${figure} 即算经得住。`,
     requests: '这次运行的请求。即使上面的指标很差，请求也可能全部成功。',
     lowerIsBetter: '数值越低越好。',
-    opens: '点击任意一格可查看那次运行。',
-    doubtful: '? 表示那次运行没有按计划进行。',
+    opens: '点击任意一格可查看它的测量。',
     recorded: (date: string, cores: number, memoryGb: number, version: string) =>
       `${date} 用 Tristate ${version} 录制，机器有 ${cores} 个核、${memoryGb} GB 内存。`,
     missing: (stages: string) => `尚未录制：阶段 ${stages}。在本机录制所有阶段：`,
@@ -57,10 +55,11 @@ export const texts = translations(
   },
 );
 
-type RowTexts = Pick<MatrixRow, 'pressure' | 'measure'>;
+type RowTexts = Pick<ShownRow, 'pressure' | 'measure' | 'note'>;
 
 /** By the id of a row. The recording has the English texts. */
 const chinese: Readonly<Record<string, RowTexts>> = {
+  throughput: { pressure: '一台机器过载', measure: '吞吐量提高到的倍数' },
   'instance-dies': { pressure: '一个实例宕机', measure: '失败的请求' },
   'many-reads': { pressure: '大量读取', measure: '落在主库上的读取' },
   'database-hangs': { pressure: '数据库卡住 10 秒', measure: '无法下单时长' },
@@ -69,11 +68,15 @@ const chinese: Readonly<Record<string, RowTexts>> = {
   'database-locked': { pressure: '账户数据库被锁住', measure: '失败的商品页' },
   'orders-down': { pressure: '订单服务宕机', measure: '失败的商品读取' },
   'crash-in-order': { pressure: '订单中途崩溃', measure: '半完成的订单' },
-  'stale-reads': { pressure: '副本延迟', measure: '最终一致性下读到旧数据' },
+  'stale-reads': {
+    pressure: '副本延迟',
+    measure: '新订单的过期读',
+    note: '默认级别“读己之写”防住了“最终一致性”级别下的过期读。',
+  },
   latency: { pressure: '下单延迟', measure: '中位数，无故障时' },
   memory: { pressure: '内存', measure: '所有进程合计' },
 };
 
-export function textsOf(row: MatrixRow): RowTexts {
+export function textsOf(row: ShownRow): RowTexts {
   return (language.value === 'zh' ? chinese[row.id] : undefined) ?? row;
 }

@@ -1,12 +1,10 @@
 import type { JSX } from 'preact';
-import type { MatrixRow } from '#contract/console/evolution.js';
-import { formatFigure } from '#rendering/figure-text.js';
-import { cellStyleOf, changeAt } from '#rendering/matrix.js';
-import { parameter, setParameters } from '../shell/address.js';
+import { describeOtherwise, stagesOf, tileAt, type ShownRow } from '#rendering/matrix.js';
+import { navigate, parameter, setParameters } from '../shell/address.js';
 import { Link } from '../shell/link.js';
 import { CellRun } from './cell-run.js';
 import { texts, textsOf } from './matrix-texts.js';
-import type { Recording } from './recording.js';
+import { rowsOf, type Recording } from './recording.js';
 
 interface MatrixProps {
   readonly recording: Recording;
@@ -19,30 +17,13 @@ interface MatrixProps {
  * the details of one result, and `?rows=searches` hides all rows below the row `searches`.
  */
 export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
-  const { stages, matrix } = recording;
+  const rows = rowsOf(recording);
+  const stages = stagesOf(rows);
   const t = texts();
   const [, id, stage] = /^(.+)-(\d+)$/.exec(parameter('cell') ?? '') ?? [];
-  const opened = matrix.find((row) => row.id === id);
+  const opened = recording.matrix.find((row) => row.id === id);
   const index = opened?.cells.findIndex((cell) => cell.stage === Number(stage)) ?? -1;
-  const lastShown = matrix.findIndex((row) => row.id === parameter('rows'));
-  const rows = (isGain: boolean): (JSX.Element | false)[] =>
-    matrix.map(
-      (row, place) =>
-        row.isGain === isGain && (
-          <Row key={row.id} row={row} focus={focus} isHidden={lastShown >= 0 && place > lastShown} />
-        ),
-    );
-  const group = (title: string, isGain: boolean): JSX.Element | false =>
-    matrix.some((row) => row.isGain === isGain) && (
-      <tbody class={isGain ? 'gains' : 'prices'}>
-        <tr>
-          <th scope="rowgroup" colSpan={stages.length + 1}>
-            {title}
-          </th>
-        </tr>
-        {rows(isGain)}
-      </tbody>
-    );
+  const lastShown = rows.findIndex((row) => row.id === parameter('rows'));
   const close = (): void => setParameters({ cell: undefined });
   return (
     <div class="matrix-frame">
@@ -50,7 +31,7 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
         <thead>
           <tr>
             <th scope="col">{t.stage}</th>
-            {stages.map(({ stage: number }) => (
+            {stages.map((number) => (
               <th key={number} scope="col" class={number === focus ? 'focus' : undefined}>
                 <Link to={`/stages/${number}`}>
                   <b>{number}</b> {t.stages[number - 1]}
@@ -59,8 +40,17 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
             ))}
           </tr>
         </thead>
-        {group(t.pressure, true)}
-        {group(t.price, false)}
+        <tbody>
+          {rows.map((row, place) => (
+            <Row
+              key={row.id}
+              row={row}
+              stages={stages}
+              focus={focus}
+              isHidden={lastShown >= 0 && place > lastShown}
+            />
+          ))}
+        </tbody>
       </table>
       {opened !== undefined && index >= 0 && <CellRun key={id} row={opened} index={index} close={close} />}
     </div>
@@ -68,32 +58,49 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
 }
 
 interface RowProps {
-  readonly row: MatrixRow;
+  readonly row: ShownRow;
+  readonly stages: readonly number[];
   readonly focus: number;
   /** A hidden row keeps its space, so the table does not move when a talk reveals the row. */
   readonly isHidden: boolean;
 }
 
-function Row({ row, focus, isHidden }: RowProps): JSX.Element {
+function Row({ row, stages, focus, isHidden }: RowProps): JSX.Element {
   const { pressure, measure } = textsOf(row);
   return (
     <tr class={isHidden ? 'unrevealed' : undefined}>
       <th scope="row">
         {pressure} <small>{measure}</small>
       </th>
-      {row.cells.map(({ stage, value, rating }, index) => {
-        const change = changeAt(row, index);
-        const cell = `${row.id}-${stage}`;
-        const classes = [rating, change, stage === focus && 'focus'].filter(Boolean);
-        return (
-          <td key={stage} data-stage={stage} class={classes.join(' ')} style={cellStyleOf(row, index)}>
-            <button type="button" data-cell={cell} onClick={() => setParameters({ cell })}>
-              {formatFigure(value, row.unit) + (rating === 'doubtful' ? ' ?' : '')}
-              {change !== undefined && <small>{texts().changes[change]}</small>}
-            </button>
-          </td>
-        );
-      })}
+      {stages.map((stage) => (
+        <Cell key={stage} row={row} stage={stage} hasFocus={stage === focus} />
+      ))}
     </tr>
+  );
+}
+
+interface CellProps {
+  readonly row: ShownRow;
+  readonly stage: number;
+  readonly hasFocus: boolean;
+}
+
+function Cell({ row, stage, hasFocus }: CellProps): JSX.Element {
+  const t = texts();
+  const tile = tileAt(row, stage);
+  const { state, figure, otherwise, sharePercent = 0 } = tile;
+  const cell = `${row.id}-${stage}`;
+  const compare = row.cells.find((one) => one.stage === stage)?.comparison;
+  const open = (): void => (compare ? navigate(`/stages/all?compare=${compare}`) : setParameters({ cell }));
+  const classes = [state, figure && 'figure', hasFocus && 'focus'].filter(Boolean);
+  return (
+    <td data-stage={stage} class={classes.join(' ')} style={`--share: ${sharePercent}%`}>
+      {state !== 'unmeasured' && (
+        <button type="button" data-cell={cell} title={t.states[state]} onClick={open}>
+          {otherwise && <small>{describeOtherwise(tile)}</small>}
+          {figure}
+        </button>
+      )}
+    </td>
   );
 }

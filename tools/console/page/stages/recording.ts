@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import type { Evolution } from '#contract/console/evolution.js';
+import { withThroughput, type ShownRow } from '#rendering/matrix.js';
 import comparisons from '../recorded/comparisons.json' with { type: 'json' };
 import { call } from '../shell/api.js';
 import type { Figures } from './compared-steps.js';
@@ -8,6 +9,10 @@ import type { Figures } from './compared-steps.js';
 export type Recording = Omit<Evolution, 'runs'> & Pick<Figures, 'comparisons' | 'runs'>;
 
 export const recording = signal<Recording | undefined>(undefined);
+
+/** The rows of the matrix. */
+export const rowsOf = ({ matrix, comparisons: steps = [] }: Recording): ShownRow[] =>
+  withThroughput(matrix, steps);
 
 export async function loadRecording(): Promise<void> {
   if (recording.value !== undefined) return;

@@ -8,7 +8,7 @@ import { Comparison } from './comparison.js';
 import { ComparisonSlide } from './comparison-slide.js';
 import { EvolutionTable } from './evolution.js';
 import { Matrix } from './matrix.js';
-import { loadRecording, recording } from './recording.js';
+import { loadRecording, recording, rowsOf } from './recording.js';
 import { RunStage } from './run-stage.js';
 import { comparedSteps } from './compared-steps.js';
 import { StepEffects } from './step-effects.js';
@@ -50,7 +50,7 @@ export function Screen() {
         <RunStage plan={plan} />
       </header>
       <Change plan={plan} />
-      <StepEffects rows={recorded.matrix} stage={plan.number} />
+      <StepEffects rows={rowsOf(recorded)} stage={plan.number} />
       <StoryTexts plan={plan} />
       <StepComparisons stage={plan.number} />
       <Matrix recording={recorded} focus={plan.number} />

@@ -1,33 +1,24 @@
 import type { JSX } from 'preact';
-import { legendOf, stagesOf, versionsOf } from '#rendering/matrix.js';
+import { stagesOf, versionsOf } from '#rendering/matrix.js';
 import { Command } from '../parts/command.js';
 import { parameter } from '../shell/address.js';
 import { plans } from './chosen-stage.js';
 import { Matrix } from './matrix.js';
-import { texts, textsOf } from './matrix-texts.js';
+import { texts } from './matrix-texts.js';
 import { rowsOf, type Recording } from './recording.js';
 
-/** The matrix of all stages, with its legend and its origin. */
+/** The matrix of all stages, with its heading and its origin. */
 export function Comparison({ recording }: { readonly recording: Recording }): JSX.Element {
   const t = texts();
-  const rows = rowsOf(recording);
   const stages = stagesOf(recording.matrix);
   const missing = plans.value.flatMap(({ number }) => (stages.includes(number) ? [] : number));
   return (
     <section class="stage-comparison">
       <header>
         <h1>{t.heading}</h1>
-        <p class="muted">{t.method(versionsOf(rows))}</p>
+        <p class="muted">{t.method(versionsOf(rowsOf(recording)))}</p>
       </header>
-      <p class="ratings">
-        {legendOf(rows).map((state) => (
-          <span key={state} class={`rating ${state}`}>
-            {t.states[state]}
-          </span>
-        ))}
-      </p>
       <Matrix recording={recording} focus={Number(parameter('focus'))} />
-      <p class="muted">{rows.flatMap((row) => textsOf(row).note ?? []).join(' ')}</p>
       <p class="muted hint">
         {t.opens} {missing.length === 0 ? t.again : t.missing(missing.join(', '))}{' '}
         <Command text="npx tristate evolution --record" /> {t.asFile}{' '}

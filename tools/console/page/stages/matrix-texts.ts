@@ -59,7 +59,7 @@ type RowTexts = Pick<ShownRow, 'pressure' | 'measure' | 'note'>;
 
 /** By the id of a row. The recording has the English texts. */
 const chinese: Readonly<Record<string, RowTexts>> = {
-  throughput: { pressure: '一台机器过载', measure: '吞吐量提高到的倍数' },
+  throughput: { pressure: '一台机器过载', measure: '吞吐量的倍数' },
   'instance-dies': { pressure: '一个实例宕机', measure: '失败的请求' },
   'many-reads': { pressure: '大量读取', measure: '落在主库上的读取' },
   'database-hangs': { pressure: '数据库卡住 10 秒', measure: '无法下单时长' },

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { describeOtherwise, stagesOf, tileAt, type ShownRow } from '#rendering/matrix.js';
+import { describeOtherwise, legendOf, stagesOf, tileAt, type ShownRow } from '#rendering/matrix.js';
 import { navigate, parameter, setParameters } from '../shell/address.js';
 import { Link } from '../shell/link.js';
 import { CellRun } from './cell-run.js';
@@ -27,6 +27,13 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
   const close = (): void => setParameters({ cell: undefined });
   return (
     <div class="matrix-frame">
+      <p class="ratings">
+        {legendOf(rows).map((state) => (
+          <span key={state} class={`rating ${state}`}>
+            {t.states[state]}
+          </span>
+        ))}
+      </p>
       <table class="matrix">
         <thead>
           <tr>
@@ -52,6 +59,7 @@ export function Matrix({ recording, focus }: MatrixProps): JSX.Element {
           ))}
         </tbody>
       </table>
+      <p class="muted">{rows.flatMap((row) => textsOf(row).note ?? []).join(' ')}</p>
       {opened !== undefined && index >= 0 && <CellRun key={id} row={opened} index={index} close={close} />}
     </div>
   );

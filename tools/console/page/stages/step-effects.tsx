@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { changeAt, type ShownRow } from '#rendering/matrix.js';
 import { texts, textsOf } from './matrix-texts.js';
 
-const changes = ['cured', 'eased', 'prevented', 'broken'] as const;
+const changes = ['cured', 'eased', 'broken'] as const;
 
 interface EffectsProps {
   readonly rows: readonly ShownRow[];

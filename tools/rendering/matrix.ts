@@ -33,7 +33,6 @@ export interface ShownRow extends Pick<
 
 /** What the matrix shows for one row at one stage. */
 export interface Tile {
-  readonly stage: number;
   readonly state: CellState;
   /** Absent where the stage changes nothing. */
   readonly figure?: string;
@@ -84,9 +83,7 @@ export const stagesOf = (rows: readonly ShownRow[]): number[] =>
 
 /** The releases that the rows were measured with, such as `0.9.0, 0.10.0`. */
 export const versionsOf = (rows: readonly ShownRow[]): string =>
-  [...new Set(rows.map(({ version }) => version))]
-    .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
-    .join(', ');
+  [...new Set(rows.map(({ version }) => version))].join(', ');
 
 const ranks: Partial<Record<MatrixCell['rating'], number>> = { bad: 0, partly: 1, good: 2 };
 
@@ -107,26 +104,26 @@ export function changeAt(row: Pick<ShownRow, 'cells' | 'unit'>, stage: number): 
 
 /** Only a change has a figure, because the differences between the other cells are the noise of single trials. */
 export function tileAt(row: ShownRow, stage: number): Tile {
-  const [before, cell, after] = [-1, 0, 1].map((offset) => cellAt(row, stage + offset));
-  if (cell === undefined) return { stage, state: 'unmeasured' };
+  const [before, cell, after] = [cellAt(row, stage - 1), cellAt(row, stage), cellAt(row, stage + 1)];
+  if (cell === undefined) return { state: 'unmeasured' };
   const { value, rating } = cell;
   const figure = row.unit === 'factor' ? `${value?.toFixed(1)}×` : formatRoughly(value, row.unit);
-  if (rating === 'doubtful') return { stage, state: rating, figure: `${figure} ?` };
+  if (rating === 'doubtful') return { state: rating, figure: `${figure} ?` };
   if (rating === 'price') {
     const max = Math.max(...row.cells.map((one) => one.value ?? 0));
     const sharePercent = Math.round((100 * (value ?? 0)) / (max || 1));
-    return { stage, state: rating, sharePercent, ...((!before || !after || value === max) && { figure }) };
+    return { state: rating, sharePercent, ...((!before || !after || value === max) && { figure }) };
   }
   const change = changeAt(row, stage);
   if (change === undefined) {
     // Without a neighbour to compare with, nobody knows whether this stage has changed the figure.
     const neighbour = stage === 1 ? after : before;
     const isAlone = neighbour === undefined || neighbour.rating === 'doubtful';
-    return { stage, state: rating, ...(isAlone && { figure }) };
+    return { state: rating, ...(isAlone && { figure }) };
   }
-  if (row.unit === 'factor') return { stage, state: change, figure };
+  if (row.unit === 'factor') return { state: change, figure };
   const otherwise = change === 'prevented' ? cell.unguarded : before?.value;
-  return { stage, state: change, figure, otherwise: formatRoughly(otherwise ?? null, row.unit) };
+  return { state: change, figure, otherwise: formatRoughly(otherwise ?? null, row.unit) };
 }
 
 /** The states that occur in the matrix. */

@@ -9,7 +9,6 @@ import { TimeSeriesPlots, Warnings } from '../experiments/trial.js';
 import { Dialog } from '../parts/dialog.js';
 import { Picture } from '../parts/picture.js';
 import { call } from '../shell/api.js';
-import { language } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { describeProblem } from '../shell/problem-texts.js';
 import { texts, textsOf } from './matrix-texts.js';
@@ -25,8 +24,12 @@ interface CellRunProps {
 const mbPerGb = 1_024;
 
 function describeOrigin({ recordedAt, machine, version }: MatrixRow): string {
-  const date = new Intl.DateTimeFormat(language.value, { dateStyle: 'long' }).format(new Date(recordedAt));
-  return texts().recorded(date, machine.cores, Math.round(machine.memoryMb / mbPerGb), version);
+  return texts().recorded(
+    recordedAt.slice(0, 10),
+    machine.cores,
+    Math.round(machine.memoryMb / mbPerGb),
+    version,
+  );
 }
 
 /** The figure of a cell beside those of the other stages, and its recorded run in the scales of the whole row. */

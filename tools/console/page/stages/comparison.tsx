@@ -1,8 +1,7 @@
 import type { JSX } from 'preact';
-import { stagesOf, versionsOf } from '#rendering/matrix.js';
+import { versionsOf } from '#rendering/matrix.js';
 import { Command } from '../parts/command.js';
 import { parameter } from '../shell/address.js';
-import { plans } from './chosen-stage.js';
 import { Matrix } from './matrix.js';
 import { texts } from './matrix-texts.js';
 import { rowsOf, type Recording } from './recording.js';
@@ -10,8 +9,6 @@ import { rowsOf, type Recording } from './recording.js';
 /** The matrix of all stages, with its heading and its origin. */
 export function Comparison({ recording }: { readonly recording: Recording }): JSX.Element {
   const t = texts();
-  const stages = stagesOf(recording.matrix);
-  const missing = plans.value.flatMap(({ number }) => (stages.includes(number) ? [] : number));
   return (
     <section class="stage-comparison">
       <header>
@@ -20,8 +17,7 @@ export function Comparison({ recording }: { readonly recording: Recording }): JS
       </header>
       <Matrix recording={recording} focus={Number(parameter('focus'))} />
       <p class="muted hint">
-        {t.opens} {missing.length === 0 ? t.again : t.missing(missing.join(', '))}{' '}
-        <Command text="npx tristate evolution --record" /> {t.asFile}{' '}
+        {t.opens} {t.again} <Command text="npx tristate evolution --record" /> {t.asFile}{' '}
         <Command text="npx tristate evolution --recorded --html stages.html" />
       </p>
     </section>

@@ -15,7 +15,6 @@ export const texts = translations(
     opens: 'Each cell opens its measurement.',
     recorded: (date: string, cores: number, memoryGb: number, version: string) =>
       `Recorded on ${date} with Tristate ${version}, on ${cores} cores with ${memoryGb} GB of memory.`,
-    missing: (stages: string) => `Not recorded yet: stage ${stages}. To record all stages on this machine:`,
     again: 'To record all stages on this machine:',
     asFile: 'As one file:',
     runOf: (stage: number, pressure: string) => `Stage ${stage}: ${pressure}`,
@@ -46,7 +45,6 @@ export const texts = translations(
     opens: '点击任意一格可查看它的测量。',
     recorded: (date: string, cores: number, memoryGb: number, version: string) =>
       `${date} 用 Tristate ${version} 录制，机器有 ${cores} 个核、${memoryGb} GB 内存。`,
-    missing: (stages: string) => `尚未录制：阶段 ${stages}。在本机录制所有阶段：`,
     again: '在本机录制所有阶段：',
     asFile: '导出为一个文件：',
     runOf: (stage: number, pressure: string) => `阶段 ${stage}：${pressure}`,

@@ -72,6 +72,12 @@ export class GivenTalk {
     return told;
   }
 
+  /** Goes to the end of a lab's recording with a remote control. The page turns only from there. */
+  async skipToVerdicts(): Promise<void> {
+    await this.screen.keyboard.press('PageDown');
+    await this.screen.locator('.verdicts p').first().waitFor();
+  }
+
   async reloadSpeaker(): Promise<void> {
     await this.speaker.page.reload();
     await this.speaker.page.locator('.notes').waitFor();

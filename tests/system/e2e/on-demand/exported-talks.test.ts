@@ -47,6 +47,7 @@ const talks = {
   ],
 };
 const diagramStep = 6;
+const labStep = 7;
 
 it.each([
   ['outcomes', 'en'],
@@ -64,6 +65,10 @@ it.each([
       }
       expect([index, await talk.flawsOfStep()]).toEqual([index, []]);
       if (name === 'outcomes' && index === diagramStep) await talk.visitEvents();
+      if (name === 'outcomes' && index === labStep) {
+        await talk.skipToVerdicts();
+        expect([index, await talk.flawsOfStep()]).toEqual([index, []]);
+      }
     }
     expect(await talk.hasEnded()).toBe(true);
   } finally {

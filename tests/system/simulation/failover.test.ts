@@ -85,6 +85,11 @@ describe('a primary, its replicas and two instances of the database failover wit
     expect(tellOf(run, runFailover(run))).toBe('');
   });
 
+  it('loses no write under flush if the first primary gets its lease before its commits wait for a replica', () => {
+    const run = { seed: 845_750_246, synchronous: 'flush', faults: true } as const;
+    expect(tellOf(run, runFailover(run))).toBe('');
+  });
+
   it('detects the bug: the synchronous replicas count before the checkpointer has read them', () => {
     const run = { ...changing, trustsVisibleNames: true };
     expect(moreSeeds.some((seed) => runFailover({ seed, ...run }).broken?.includes('lost'))).toBe(true);

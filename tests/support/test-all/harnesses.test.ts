@@ -110,8 +110,8 @@ it('has each check on minikube exactly once', () => {
 });
 
 it('has each case of the crash campaign exactly once', () => {
-  // `--kill` ignores `--list`, and would start a shop. `--histories` has no list of cases.
-  const listable = argumentsOf('crash').filter(([first]) => first !== '--kill' && first !== '--histories');
+  // `--histories` has no list of cases.
+  const listable = argumentsOf('crash').filter(([first]) => first !== '--histories');
   const calls = [[], ['--transfers'], ...listable];
   const [orders, transfers, ...parts] = listChecks('system/crash', calls).map((lines) => lines.slice(0, -1));
   expect(sorted(parts.flat())).toEqual(sorted([...orders, ...transfers]));

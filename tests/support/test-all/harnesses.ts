@@ -96,7 +96,8 @@ const suiteRows: Row[] = [
   ['crash/databases', 16, 'crash/on-demand/(separate|lost|stopped)'],
   ['crash/availability', 12, 'crash/on-demand/availability'],
   ['crash/invariant-gauge', 14, 'crash/on-demand/invariant-gauge'],
-  ['crash/on-demand', 9, 'crash/on-demand/'],
+  ['crash/kills', 10, 'crash/on-demand/kills'],
+  ['crash/on-demand', 8, 'crash/on-demand/'],
   ['crash/unsampled', 7, 'crash/'],
   ['e2e/contracts', 14, 'e2e/on-demand/contract'],
   ['e2e/console', 15, 'e2e/on-demand/.*(console|talk)'],
@@ -178,14 +179,11 @@ function clusterUnits(): Unit[] {
 
 function campaignUnits(): Unit[] {
   const otherActions = crashActions.filter((action) => action !== 'crash').join();
-  return [
-    ...provenProtocols.flatMap((protocol) => [
-      newUnit(`campaign/${protocol}/crashes`, 7, 'crash', '--protocol', protocol, '--action', 'crash'),
-      newUnit(`campaign/${protocol}/other`, 7, 'crash', '--protocol', protocol, '--action', otherActions),
-      newUnit(`campaign/${protocol}/transfers`, 7, 'crash', '--protocol', protocol, '--transfers'),
-    ]),
-    newUnit('campaign/kills', 10, 'crash', '--kill'),
-  ];
+  return provenProtocols.flatMap((protocol) => [
+    newUnit(`campaign/${protocol}/crashes`, 7, 'crash', '--protocol', protocol, '--action', 'crash'),
+    newUnit(`campaign/${protocol}/other`, 7, 'crash', '--protocol', protocol, '--action', otherActions),
+    newUnit(`campaign/${protocol}/transfers`, 7, 'crash', '--protocol', protocol, '--transfers'),
+  ]);
 }
 
 function mutationHarnesses(): Harness[] {

@@ -1,22 +1,31 @@
 import { afterEach, beforeAll, expect, it } from '@jest/globals';
 import type { ShopStatus } from '#launcher/shop/inspect-shop.js';
 import { checkHistory } from '../../support/customer/check-history.js';
-import { competingOrders, watchful } from '../../support/customer/plan.js';
+import { competingOrders, watchful, type Plan } from '../../support/customer/plan.js';
 import { TestCustomer } from '../../support/customer/test-customer.js';
 import type { TestShop } from '../e2e/shop.js';
 import { listProducts, ShopClient } from '../e2e/shop-client.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { NoEffectPromises } from './no-effect-promises.js';
 
-const ORDERS = 60;
-const KILL_AFTER = 15;
+const ORDERS_PER_ACCOUNT = 10;
 const RESTART_DEADLINE_MS = 60_000;
 
 /**
  * Kills each process in turn while orders come in, and shows that no order is lost, half done or done twice:
  * every one becomes final, the same key tells how, the balances fit, and the invariants hold.
+ *
+ * @param changes to the customer's plan. Each of its accounts has one order in flight.
+ * @returns the customers of the tests that have run
  */
-export function describeKills(shop: () => TestShop, victims: readonly string[]): void {
+export function describeKills(
+  shop: () => TestShop,
+  victims: readonly string[],
+  changes: Partial<Plan> = {},
+): readonly TestCustomer[] {
+  const plan = { ...competingOrders, ...watchful, ...changes };
+  const orders = ORDERS_PER_ACCOUNT * plan.balances.length;
+  const customers: TestCustomer[] = [];
   let skus: string[];
   /** Requests to all routes that write, while the primary is lost. */
   let writes: NoEffectPromises | undefined;
@@ -28,17 +37,18 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
 
   beforeAll(async () => {
     const products = await listProducts(new ShopClient(shop().url));
-    skus = products.filter(({ available }) => available > ORDERS * 20).map(({ sku }) => sku);
+    skus = products.filter(({ available }) => available > orders * 20).map(({ sku }) => sku);
   });
 
   it.each(victims)('%s', async (victim) => {
-    const customer = await TestCustomer.open(shop().url, { ...competingOrders, ...watchful, skus });
+    const customer = await TestCustomer.open(shop().url, { skus, ...plan });
+    customers.push(customer);
     const { name, pid } = await find(victim);
     if (victim === 'the primary')
       writes = await NoEffectPromises.start(shop().url, shop().adminToken, skus.at(-1) ?? '');
 
-    await customer.place(ORDERS, (placed) => {
-      if (placed === KILL_AFTER) process.kill(pid, 'SIGKILL');
+    await customer.place(orders, (placed) => {
+      if (placed === Math.floor(orders / 4)) process.kill(pid, 'SIGKILL');
     });
 
     await waitUntil(`a new ${name}`, RESTART_DEADLINE_MS, async () => {
@@ -65,4 +75,6 @@ export function describeKills(shop: () => TestShop, victims: readonly string[]):
     if (found === undefined) throw new Error(`${victim} does not run: ${JSON.stringify(processes)}`);
     return found;
   }
+
+  return customers;
 }

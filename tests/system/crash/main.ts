@@ -20,11 +20,9 @@ import {
 } from './cases.js';
 import { runCase, type CaseReport } from './run-case.js';
 import { checkHistories, judgeSavedHistory } from './histories/command.js';
-import { customerCount, Kills, type KillReport } from './kills/run-kills.js';
 import { openShop } from './running-shop.js';
 
 interface CrashOptions {
-  readonly kill?: true | string;
   readonly protocol: readonly ProvenProtocol[];
   readonly action: readonly CrashAction[];
   readonly point?: string;
@@ -59,13 +57,12 @@ export async function main(args: readonly string[]): Promise<void> {
         .choices(['grpc', 'rpc'])
         .default(shownTransport),
     )
-    .addOption(new Option('--transfers', 'transfers between accounts instead of orders').conflicts('kill'))
-    .option('--kill [names]', 'kill -9 every process in turn instead (or these), while 64 customers order')
+    .option('--transfers', 'transfers between accounts instead of orders')
     .addOption(
       new Option(
         '--histories',
         'combine random faults instead, and judge every answer that customers get',
-      ).conflicts(['kill', 'transfers', 'list', 'point', 'protocol', 'action', 'transport']),
+      ).conflicts(['transfers', 'list', 'point', 'protocol', 'action', 'transport']),
     )
     .option('--minutes <number>', 'how long --histories runs', readCount, 10)
     .option(
@@ -84,10 +81,9 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 async function run(options: CrashOptions): Promise<void> {
-  const { kill, protocol, action, point, transport, transfers, list, json } = options;
+  const { protocol, action, point, transport, transfers, list, json } = options;
   if (options.judge !== undefined) return judgeSavedHistory(options.judge);
   if (options.histories) return checkHistories(options.minutes, options.seed, json === true);
-  if (kill !== undefined) return killProcesses(options);
   const ofOrders = protocol.flatMap((name) => casesOf(name, action));
   const cases = (transfers ? withTransfers(ofOrders) : ofOrders).filter(
     (one) => point === undefined || one.point.includes(point),
@@ -106,48 +102,8 @@ async function run(options: CrashOptions): Promise<void> {
   process.exitCode = reports.some(({ violations }) => violations.length > 0) ? 1 : 0;
 }
 
-/** Without names, all processes of the shop. */
-async function killProcesses({ kill, transport, json }: CrashOptions): Promise<void> {
-  const machine = describeMachine({});
-  const progress = newProgress({ stream: process.stderr });
-  const reports: KillReport[] = [];
-  await withShop({ stage, transport, progress }, async ({ shop }) => {
-    const runningShop = await openShop(shop.state);
-    const names = runningShop.processes().map(({ name }) => name);
-    const victims = typeof kill === 'string' ? kill.split(',') : names;
-    const unknown = victims.find((name) => !names.includes(name));
-    if (unknown !== undefined)
-      throw new Failure(`No process is called ${unknown}. There are ${names.join(', ')}.`);
-    const kills = await Kills.prepare(runningShop, shop.state);
-    for (const [index, victim] of victims.entries()) {
-      const title = `${index + 1} of ${victims.length}  kill ${victim}`;
-      const report = await progress.step(title, () => kills.kill(victim), hasPassed);
-      for (const violation of report.violations) progress.line(`  ✗ ${violation}`);
-      reports.push(report);
-    }
-  });
-  const result = { machine, customers: customerCount, kills: reports };
-  if (transport === shownTransport) saveResult('kills', result);
-  if (json) printJson(result);
-  else process.stdout.write(`\n${renderKills(reports)}\n`);
-  process.exitCode = reports.some(({ violations }) => violations.length > 0) ? 1 : 0;
-}
-
-function hasPassed({ violations }: CaseReport | KillReport): boolean {
+function hasPassed({ violations }: CaseReport): boolean {
   return violations.length === 0;
-}
-
-function renderKills(reports: readonly KillReport[]): string {
-  const rows = reports.map(({ victim, confirmed, rejected, lostAnswers, wholeMs, violations }) => [
-    victim,
-    ...[confirmed, rejected, lostAnswers].map(String),
-    (wholeMs / 1000).toFixed(1),
-    String(violations.length),
-  ]);
-  return renderTable(
-    ['killed', 'confirmed', 'rejected', 'lost answers', 'whole after s', 'violations'],
-    rows,
-  );
 }
 
 async function runAll(

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { Lexer, parseAllDocuments, type Document } from 'yaml';
 
 import { Failure } from '#client/failure.js';
@@ -13,9 +14,17 @@ const maxFileBytes = 1024 * 1024;
 const maxEntries = 10_000;
 /** Each document is merged with all earlier documents. */
 const maxDocuments = 100;
+/** Room for values.yaml, the overlays of all stages, and some files of the user. */
+const maxParsedFiles = 32;
+
+/** The values as JSON, by the text of their file. A plan of several stages reads the same files dozens of times. */
+const parsedFiles = new LRUCache<string, string>({ max: maxParsedFiles });
 
 export function readValuesFile(path: string): Layer {
-  return parseValues(readTextFile(path, maxFileBytes), path);
+  const text = readTextFile(path, maxFileBytes);
+  const json = parsedFiles.get(text) ?? JSON.stringify(parseValues(text, path).values);
+  parsedFiles.set(text, json);
+  return { source: path, values: JSON.parse(json) as Mapping };
 }
 
 /** Reads YAML or JSON as Helm does: `yes` and `off` are booleans, and later keys and documents replace earlier ones. */

@@ -3,6 +3,7 @@ import { constants, setPriority } from 'node:os';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import '../../../bootstrap/shared/work-arounds.mjs';
+import { forgetSuite } from './share-bytecode.mjs';
 
 // lanes-runner.mjs names the lane of each worker.
 if (process.env.JEST_LANE === 'background') setPriority(constants.priority.PRIORITY_LOW);
@@ -21,5 +22,10 @@ export default class FastGlobals extends TestEnvironment {
   constructor(config, context) {
     super(config, context);
     runInContext(`const { ${builtIns.join(', ')} } = globalThis;`, this.getVmContext());
+  }
+
+  async teardown() {
+    forgetSuite();
+    await super.teardown();
   }
 }

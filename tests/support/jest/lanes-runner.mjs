@@ -11,8 +11,10 @@ const laneOf = ({ context }) => projects.find(({ name }) => name === context.con
  * Keeps the suites from starving each other on two cores. Each lane runs one suite at a time, except `pair`:
  *
  * 1. `pair`: two suites that start no shop.
- * 2. `shops` beside `servers`. They often wait, and `background` uses the CPU meanwhile, at the lowest priority.
+ * 2. `shops` beside `servers`.
  * 3. `last`: suites that have the machine to themselves.
+ *
+ * The first two steps often wait, and `background` uses the CPU meanwhile, at the lowest priority.
  */
 export default class LanesRunner extends TestRunner {
   constructor(globalConfig, context) {
@@ -49,16 +51,18 @@ export default class LanesRunner extends TestRunner {
       process.env.TRISTATE_PORTS = ports;
       await end;
     };
-    const [first, second, third] = thirdsOf(ports);
-    await run('pair');
-    await Promise.all([run('background', first), run('shops', second), run('servers', third)]);
+    const runForeground = async () => {
+      await run('pair', thirdsOf(ports, 1, 3));
+      await Promise.all([run('shops', thirdsOf(ports, 1, 2)), run('servers', thirdsOf(ports, 2, 3))]);
+    };
+    await Promise.all([run('background', thirdsOf(ports, 0, 1)), runForeground()]);
     await run('last');
   }
 }
 
 /** A lane has its own ports. Otherwise two shops that start at the same time could find the same free ones. */
-function thirdsOf(range) {
+function thirdsOf(range, from, to) {
   const [first, last] = range.split('-').map(Number);
   const size = Math.floor((last - first + 1) / 3);
-  return [0, 1, 2].map((index) => `${first + index * size}-${first + (index + 1) * size - 1}`);
+  return `${first + from * size}-${first + to * size - 1}`;
 }

@@ -97,7 +97,7 @@ const suiteRows: Row[] = [
   ['crash/availability', 12, 'crash/on-demand/availability'],
   ['crash/invariant-gauge', 14, 'crash/on-demand/invariant-gauge'],
   ['crash/kills', 10, 'crash/on-demand/kills'],
-  ['crash/on-demand', 8, 'crash/on-demand/'],
+  ['crash/on-demand', 9, 'crash/on-demand/'],
   ['crash/unsampled', 7, 'crash/'],
   ['e2e/contracts', 14, 'e2e/on-demand/contract'],
   ['e2e/console', 15, 'e2e/on-demand/.*(console|talk)'],

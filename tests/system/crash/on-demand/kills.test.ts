@@ -15,6 +15,8 @@ const crowd = {
   skus: steadyOrders.skus,
   // Only the first three orders get this product.
   soldOut: 'RARE-3',
+  // Each order would be followed by about 30 reads. shop.test.ts has them, with six customers.
+  readsEffects: false,
   deadlineMs: 60_000,
 };
 

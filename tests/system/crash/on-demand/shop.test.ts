@@ -6,10 +6,11 @@ import { useShop } from '../../e2e/shop.js';
 import { listProducts, type Product, ShopClient } from '../../e2e/shop-client.js';
 import { waitUntil } from '../../e2e/wait-until.js';
 import { describeFailover } from '../failover.js';
+import { describeKills } from '../kill-each.js';
 import { describeSilence } from '../silent-participant.js';
 import { describeTraffic } from '../traffic.js';
 
-/** What `crash/shop.test.ts` leaves out: remote commands, faults of the traffic, and processes that fall silent. */
+/** What `crash/shop.test.ts` leaves out: other victims, and processes that fall silent. */
 describe('a shop of stage 10, on demand', () => {
   const shop = useShop(10);
   let products: Product[];
@@ -18,6 +19,19 @@ describe('a shop of stage 10, on demand', () => {
     const all = await listProducts(new ShopClient(shop().url));
     products = all.filter(({ available }) => available > 1_000);
   });
+
+  describe('of which a process is killed while orders come in', () =>
+    describeKills(shop, [
+      'order-1',
+      'inventory-1',
+      'control-plane',
+      'account-1',
+      'coordinator-2',
+      'search',
+      'redis',
+      'database-failover-1',
+      'a replica',
+    ]));
 
   describeRemoteCommands(shop);
   describeSilence(shop, () => products.slice(0, 2));

@@ -8,4 +8,6 @@ const hasPath = namesPath(args);
 // A test that is asked for by its path runs, also when it is one on demand.
 if (hasPath) process.env.TRISTATE_TESTS = 'all';
 const suites = hasPath || selectsSuites(args) ? [] : await selectSuites('test');
-process.exitCode = await runJest([...args, ...suites, ...(args.length === 0 ? quietReport : [])]);
+// Many quick suites wait for a timer or for PostgreSQL, so two workers would leave a third of two cores idle.
+const ofWholeRun = args.length === 0 ? [...quietReport, '--maxWorkers=3'] : [];
+process.exitCode = await runJest([...args, ...suites, ...ofWholeRun]);

@@ -10,7 +10,7 @@ const laneOf = ({ context }) => projects.find(({ name }) => name === context.con
 /**
  * Keeps the suites from starving each other on two cores. Each lane runs one suite at a time, except `pair`:
  *
- * 1. `pair`: two suites that start no shop.
+ * 1. `pair`: two suites that start no shop, or three in a whole `npm test`.
  * 2. `shops` beside `servers`.
  * 3. `last`: suites that have the machine to themselves.
  *

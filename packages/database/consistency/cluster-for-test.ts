@@ -33,6 +33,8 @@ export class ClusterModel {
   private log: { readonly lsn: bigint; readonly version: number }[] = [];
   private version = 0;
   private end = 1_000n;
+  /** The padding of a switch to a new file, which replicas count although the primary has not flushed it. */
+  unflushed = 0n;
   private readonly ends = new Map<number, bigint>();
   private readonly keptWhole = new Set<number>();
   readonly servers: Server[];
@@ -106,6 +108,10 @@ export class ClusterModel {
     isReplicated: true,
     members: this.members(),
     position: async (): Promise<Position> => {
+      if (this.primary === undefined) throw new Problem('no-primary');
+      return { epoch: this.epoch, lsn: this.end - this.unflushed };
+    },
+    endOfLog: async (): Promise<Position> => {
       if (this.primary === undefined) throw new Problem('no-primary');
       return { epoch: this.epoch, lsn: this.end };
     },

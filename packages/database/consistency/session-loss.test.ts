@@ -37,6 +37,15 @@ describe('a synchronous failover', () => {
   });
 });
 
+it('keeps a session that has seen a replica beyond the flushed log of the primary', async () => {
+  await shop.write(client);
+  shop.cluster.writeOtherWal();
+  shop.cluster.unflushed = 10n;
+  for (const server of shop.cluster.servers) shop.cluster.replay(server, 9, false);
+  await shop.read(client, 'monotonic');
+  expect(await shop.read(client, 'read-your-writes')).toMatchObject({ version: 1 });
+});
+
 it('accepts a write with a key from a lost session, and reports the loss to the next read', async () => {
   client.sendsKeys = true;
   const failOver = planFailover();

@@ -27,7 +27,7 @@ const maxTokens = 32;
 const firstStageWithCache = 7;
 
 /** A database of each cluster stands for its log. */
-export type LogOwner = Pick<Database, 'members' | 'position' | 'isReplicated'> &
+export type LogOwner = Pick<Database, 'members' | 'position' | 'endOfLog' | 'isReplicated'> &
   Partial<Pick<Database, 'cluster'>>;
 
 /** Where a request writes. */
@@ -201,7 +201,7 @@ function isKnownToBeReached({ wal, reached, database }: Log, lsn: bigint): boole
 async function isBeyond(log: Log, lsn: bigint): Promise<boolean> {
   const { epoch } = log.wal;
   try {
-    log.reached = await log.database.position();
+    log.reached = await log.database.endOfLog();
   } catch {
     return false;
   }

@@ -25,6 +25,10 @@ const flushed: Statement<{ lsn: string }> = {
   name: 'position',
   text: 'SELECT pg_current_wal_flush_lsn()::text AS lsn',
 };
+const inserted: Statement<{ lsn: string }> = {
+  name: 'end-of-log',
+  text: 'SELECT pg_current_wal_insert_lsn()::text AS lsn',
+};
 
 /**
  * The current primary of the cluster. Without a primary, every statement is rejected with Problem
@@ -40,7 +44,8 @@ export class Database implements PrimaryAccess {
   private readonly source: PrimarySource;
   private readonly durability: Durability;
   private refreshing: NodeJS.Timeout | undefined;
-  private readonly flushed = new SharedQuery(() => this.askPosition());
+  private readonly flushed = new SharedQuery(() => this.askPosition(flushed));
+  private readonly inserted = new SharedQuery(() => this.askPosition(inserted));
 
   /** @param neighbour a database on the same servers, whose cluster monitor this one shares */
   constructor(
@@ -118,6 +123,14 @@ export class Database implements PrimaryAccess {
     return this.flushed.ask();
   }
 
+  /**
+   * A position that no replica has passed. The flushed position is no such bound: a clone or a backup switches to a new
+   * file of the log, and a replica reports the start of that file while the primary still pads the former file.
+   */
+  endOfLog(): Promise<Position> {
+    return this.inserted.ask();
+  }
+
   /** The reason for which a write would be rejected now. */
   refusal(): Refusal | undefined {
     return this.source.refusal();
@@ -148,9 +161,9 @@ export class Database implements PrimaryAccess {
     };
   }
 
-  private askPosition(): Promise<Position> {
+  private askPosition(statement: Statement<{ lsn: string }>): Promise<Position> {
     return this.onPrimary(async ({ pool, leaseDeadline, epoch }) => {
-      const [row] = await pool.run(flushed, [], leaseDeadline);
+      const [row] = await pool.run(statement, [], leaseDeadline);
       return { epoch, lsn: parseLsn(row?.lsn ?? '0/0') };
     });
   }

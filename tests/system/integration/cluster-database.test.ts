@@ -6,6 +6,7 @@ import { isAtLeast } from '#database/postgres/position.js';
 import { anyRow, forDiagnosis, xminOfRows } from '#database/postgres/sql.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { ClusterForTest } from './cluster-for-test.js';
+import { askCluster } from './database-failover-for-test.js';
 import { HandWrittenLease } from './hand-written-lease.js';
 import { newMetricsForTest, silent } from './postgres-for-test.js';
 
@@ -85,6 +86,24 @@ describe('the database of a process', () => {
     expect([before.epoch, after.epoch]).toEqual([1, 1]);
     expect(after.lsn).toBeGreaterThan(before.lsn);
     expect(same).toEqual(after);
+  });
+
+  test('knows a position that no replica passes, also while the log switches to new files', async () => {
+    const reader = await replica('postgres-2');
+    const switches = async (): Promise<void> => {
+      for (let count = 0; count < 10; count += 1) {
+        await database.run(insert, [`switch ${count}`]);
+        await askCluster(cluster, 'postgres-1', 'SELECT pg_switch_wal()');
+      }
+    };
+    const done = new AbortController();
+    const compare = async (): Promise<void> => {
+      while (!done.signal.aborted) {
+        const { after } = await reader.runPositioned({ name: 'nothing', text: 'SELECT' }, []);
+        expect((await database.endOfLog()).lsn).toBeGreaterThanOrEqual(after.lsn);
+      }
+    };
+    await Promise.all([switches().finally(() => done.abort()), compare()]);
   });
 
   test('reads a replica between two positions, and detects when it has replayed a write', async () => {

@@ -63,12 +63,13 @@ it.each([
         await talk.pressRemotely();
         await talk.screen.locator(result).first().waitFor();
       }
-      expect([index, await talk.flawsOfStep()]).toEqual([index, []]);
+      const flaws = [...(await talk.flawsOfStep())];
       if (name === 'outcomes' && index === diagramStep) await talk.visitEvents();
       if (name === 'outcomes' && index === labStep) {
         await talk.skipToVerdicts();
-        expect([index, await talk.flawsOfStep()]).toEqual([index, []]);
+        flaws.push(...(await talk.flawsOfStep()));
       }
+      expect([index, flaws]).toEqual([index, []]);
     }
     expect(await talk.hasEnded()).toBe(true);
   } finally {

@@ -31,7 +31,7 @@ export interface ShownRow extends Pick<
   readonly cells: readonly (MatrixCell & { readonly comparison?: ComparisonName })[];
 }
 
-/** What the matrix shows for one row at one stage. */
+/** The displayed content of one cell of the matrix. */
 export interface Tile {
   readonly state: CellState;
   /** Absent where the stage changes nothing. */
@@ -116,7 +116,7 @@ export function tileAt(row: ShownRow, stage: number): Tile {
   }
   const change = changeAt(row, stage);
   if (change === undefined) {
-    // Without a neighbour to compare with, nobody knows whether this stage has changed the figure.
+    // A change of the figure is unknown if no neighbouring stage was measured.
     const neighbour = stage === 1 ? after : before;
     const isAlone = neighbour === undefined || neighbour.rating === 'doubtful';
     return { state: rating, ...(isAlone && { figure }) };

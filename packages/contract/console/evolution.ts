@@ -9,7 +9,7 @@ export interface Origin {
   readonly machine: { readonly cores: number; readonly memoryMb: number };
 }
 
-/** The same pressures at several stages, as `tristate evolution` measures them. The origin is that of `stages`. */
+/** The same pressures at several stages, as `tristate evolution` measures them. The origin describes the measurement of `stages`. */
 export interface Evolution extends Origin {
   readonly load: {
     readonly requestsPerSecond: number;

@@ -64,7 +64,7 @@ interface PressureResult {
   readonly unguarded?: MatrixRun['figures'];
 }
 
-/** What a measurement needs: shops, the journal for its result, and a function that shows its progress. */
+/** The shops of a measurement, the journal for its result, and a function that shows its progress. */
 interface Workbench {
   readonly shops: ShopProvider;
   readonly journal: Journal;

@@ -48,6 +48,7 @@ export const projects = [
     folders: ['tests/system/e2e'],
     setUp: 'install-browser.js',
   },
+  { name: 'samples', script: 'test:system', lane: 'last', folders: ['tests/system/samples'] },
   {
     name: 'servers',
     script: 'test:system',

@@ -3,8 +3,8 @@
  * on-demand/combinations.test.ts runs the full set of combinations.
  */
 import { it, jest } from '@jest/globals';
-import { describePlan, type Plan } from '../../crash/combinations/plan.js';
-import { expectSafeRun } from '../../crash/combinations/play-plan.js';
+import { describePlan, type Plan } from '../crash/combinations/plan.js';
+import { expectSafeRun } from '../crash/combinations/play-plan.js';
 
 jest.setTimeout(900_000);
 
@@ -31,5 +31,5 @@ const sample: Plan = {
 };
 
 it(`keeps all data with ${describePlan(sample)}`, async () => {
-  await expectSafeRun(sample, 1, 'npm test -- combinations/sample');
+  await expectSafeRun(sample, 1, 'npm test -- samples/combinations');
 });

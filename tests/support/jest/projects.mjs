@@ -38,7 +38,7 @@ export const projects = [
   {
     name: 'processes',
     script: 'test:system',
-    lane: 'pair',
+    lane: 'servers',
     folders: ['tests/system/processes', 'tests/support/test-all', 'examples'],
   },
   {
@@ -48,7 +48,7 @@ export const projects = [
     folders: ['tests/system/e2e'],
     setUp: 'install-browser.js',
   },
-  { name: 'samples', script: 'test:system', lane: 'last', folders: ['tests/system/samples'] },
+  { name: 'samples', script: 'test:system', lane: 'shops', folders: ['tests/system/samples'] },
   {
     name: 'servers',
     script: 'test:system',

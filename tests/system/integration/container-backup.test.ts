@@ -69,7 +69,19 @@ describeOnLinux('a single server (needs Linux)', () => {
     await saveAsFormerly(shop.servers[0]);
     await expect(restore(shop)).rejects.toThrow('differs from the shop in the database second');
     expect([server.starts, asked]).toEqual([1, []]);
-    expect(readdirSync(server.inVolume('.')).filter((name) => name.startsWith('restor'))).toEqual([]);
+    expect(readdirSync(server.inVolume('.')).filter((name) => name.startsWith('restor'))).toEqual([
+      'restore.lock',
+    ]);
+  });
+
+  it('refuses a second restore, and completes the first', async () => {
+    const shop = shopOf([server]);
+    await backUp(shop);
+    server.ask('INSERT INTO orders.orders VALUES (2)', 'first');
+    const refuseSecond = () => expect(restore(shop)).rejects.toThrow('Another `restore` runs');
+    const options = { progress, confirm: refuseSecond, onInstalled: refuseSecond };
+    await restoreInContainers(await openBackup([file], progress), shop, options);
+    expect([server.ask('TABLE orders.orders', 'first'), asked]).toEqual(['1', []]);
   });
 
   it('opens a backup of 0.9.0 after the loss of its data, with the present passwords', async () => {

@@ -4,7 +4,7 @@
  */
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import { bash } from '../shell.js';
+import { bash, type Dialogue } from '../shell.js';
 import type { ContainerServer } from './container-shop.js';
 
 /** Kubernetes delays the restart of a container by up to five minutes. */
@@ -45,4 +45,24 @@ export async function isHeld({ shell, volume }: ContainerServer): Promise<boolea
 export async function release({ name, shell, volume }: ContainerServer): Promise<void> {
   const remove = (): Promise<boolean> => succeeds(shell.run(['rm', '-f', `${volume}/restoring`]));
   if (!(await waitFor(remove, patience))) throw new Failure(`The container of ${name} does not run.`);
+}
+
+/** Waits briefly, because the container needs a moment to notice that an earlier restore was killed. */
+const takeLock = `
+  read -r
+  exec 9>"$1/restore.lock"
+  if flock -w 5 9; then echo locked; else echo busy; fi
+  read -r`;
+
+/**
+ * Excludes a second restore, until the dialogue is closed, this process ends, or the container restarts.
+ * @throws Failure if another restore has the lock
+ */
+export async function lockForRestore({ name, shell, volume }: ContainerServer): Promise<Dialogue> {
+  const lock = shell.talk(bash(takeLock, volume));
+  if ((await lock.ask('')).includes('locked')) return lock;
+  await lock.close();
+  throw new Failure(
+    `Another \`restore\` runs on this shop. Wait for its end. If it has lost its connection, restart the container of ${name}.`,
+  );
 }

@@ -16,7 +16,7 @@ import {
   type UnpackedCluster,
 } from '../unpack.js';
 import { findPrimary, readSetUp, type ContainerServer, type ContainerShop } from './container-shop.js';
-import { hold, isHeld, patience, release, requireHoldable } from './hold.js';
+import { hold, isHeld, lockForRestore, patience, release, requireHoldable } from './hold.js';
 
 interface Target {
   readonly name: string;
@@ -52,7 +52,10 @@ export async function restoreInContainers(
   requirePlace(backup, shop.place);
   const targets = await progress.step('check the shop', () => checkTargets(backup, shop));
   const asideName = newAsideName();
+  const [locked] = shop.servers as [ContainerServer];
+  let lock = await lockForRestore(locked);
   try {
+    await makeRoom(backup, targets);
     const unpacked = await unpackAll(backup, targets, progress);
     const orders = joinCounts([...unpacked.values()].map((one) => one.orders));
     const hadData = await hasAnyData(shop.servers);
@@ -60,6 +63,9 @@ export async function restoreInContainers(
       await confirm({ restored: orders, present: await countShopOrders(targets).catch(() => undefined) });
     progress.line('  The shop closes now. If this command is interrupted, run it again.');
     await progress.step('stop the servers', () => Promise.all(shop.servers.map(hold)));
+    // The restart of the container has ended the lock, unless its server was held already.
+    await lock.close();
+    lock = await lockForRestore(locked);
     await progress.step('restart the services', shop.restartServices);
     await progress.step('replace the data', () =>
       Promise.all([...unpacked].map(([target, cluster]) => install(target, cluster, asideName))),
@@ -72,6 +78,7 @@ export async function restoreInContainers(
     await Promise.allSettled(
       targets.map(({ first, folder }) => removeUnpacked(first.shell, first.volume, folder)),
     );
+    await lock.close();
   }
 }
 
@@ -102,13 +109,16 @@ async function checkTargets(backup: Backup, { stage, servers }: ContainerShop): 
     throw new Failure(
       `${backup.name} has the database ${missing.join(', ')}, which this shop does not use. Install the same services and shards first.`,
     );
-  for (const { name, members, first, major } of targets) {
-    requireMajor(backup.name, backup.postgresMajor ?? major, major);
+  for (const { major } of targets) requireMajor(backup.name, backup.postgresMajor ?? major, major);
+  return targets;
+}
+
+async function makeRoom(backup: Backup, targets: readonly Target[]): Promise<void> {
+  for (const { name, members, first } of targets) {
     await removeUnpacked(first.shell, first.volume);
     const bytes = Math.max(...candidatesOf(backup.clusters, name).map(({ unpackedBytes }) => unpackedBytes));
     await Promise.all(members.map(({ shell, volume }) => requireSpace(shell, volume, bytes)));
   }
-  return targets;
 }
 
 function candidatesOf(clusters: readonly ClusterBackup[], cluster: string): ClusterBackup[] {

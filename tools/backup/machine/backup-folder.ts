@@ -1,10 +1,9 @@
 /** A stopped shop's state folder as a backup: a copy that the manual of 0.9.0 made, or data that a restore has set aside. */
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
-import { isOfStore, readDataFiles } from '#launcher/state/replace-data.js';
+import { listStore, readDataFiles } from '#launcher/state/replace-data.js';
 import { findRunOfOriginal } from '#launcher/state/run-record.js';
 import { dataFolderOf, findStateFolder, insideDataFolderOf, readJson } from '#launcher/state/state-folder.js';
 import type { Archive, Backup } from '../backup.js';
@@ -37,7 +36,7 @@ export function readBackupFolder(path: string): Backup {
     stage: stageOf(readUpWords(files)),
     postgresMajor: first.major,
     files,
-    store: readdirSync(dataFolder).flatMap((name) => (isOfStore(name) ? join(dataFolder, name) : [])),
+    store: listStore(dataFolder),
     clusters: clusters.map((cluster) => ({
       name: cluster.name,
       archives: [archiveOfStopped(cluster)],

@@ -6,14 +6,19 @@ import { parse } from 'yaml';
 
 import { Failure } from '#client/failure.js';
 import { memberName, serverName } from '#contract/database/cluster-names.js';
-import { readClusterRecord, recordPathOf, writeClusterRecord } from '#database/postgres/cluster-record.js';
+import {
+  readClusterRecord,
+  recordPathOf,
+  writeClusterRecord,
+  type ClusterRecord,
+} from '#database/postgres/cluster-record.js';
 import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import type { Values } from '#launcher/plan/topology.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { endLauncher, endLeftOvers } from '#launcher/shop/left-overs.js';
 import { OwnRun } from '#launcher/shop/own-run.js';
 import { findMissingData, makeDataFolder } from '#launcher/state/data-folder.js';
-import { finishReplacement, readDataFiles, replaceData } from '#launcher/state/replace-data.js';
+import { finishReplacement, listStore, readDataFiles, replaceData } from '#launcher/state/replace-data.js';
 import { findLiveRun, readRunRecord } from '#launcher/state/run-record.js';
 import { lockForRestore } from '#launcher/state/shop-lock.js';
 import {
@@ -163,14 +168,16 @@ async function install(
   state: StateFolder,
   folder: string,
   unpacked: ReadonlyMap<string, UnpackedCluster>,
-  { files = {}, store = [] }: Backup,
+  { files = {}, store: storeOfBackup }: Backup,
   words: Words,
 ): Promise<string | undefined> {
   const claim = new OwnRun(state, { stage: stageOf(words), url: '' });
   await claim.claim(() => undefined);
   try {
     for (const [name, cluster] of unpacked) {
-      const latest = Math.max(cluster.epoch, readPresentEpoch(state, name));
+      const present = readPresentRecord(state, name);
+      // The store gets a record before the file does, so a crash can leave the store one epoch ahead.
+      const latest = Math.max(cluster.epoch, present === undefined ? 0 : present.epoch + 1);
       if (latest === 0) continue;
       const [epoch, primary] = [latest + 1, memberName(name, 1)];
       await beginEpoch(cluster, epoch, primary);
@@ -178,13 +185,14 @@ async function install(
         epoch,
         primary,
         phase: 'steady',
-        mode: 'hot',
+        mode: present?.mode ?? 'hot',
         synchronous: 'flush',
         synchronousReplicas: [primary],
         cloneOrders: {},
         history: [],
       });
     }
+    const store = storeOfBackup ?? listKeptStore(state, words, [...unpacked.keys()]);
     if (store.length > 0) await ownShell('cp').run(['cp', '-a', ...store, join(folder, 'data')]);
     return replaceData(state, folder, withUpWords(files, words), newAsideName());
   } finally {
@@ -192,12 +200,24 @@ async function install(
   }
 }
 
+/**
+ * The shop keeps its store, which has the operator's settings. The store also has a record of each cluster, which yields
+ * only to a later epoch. So the store must describe the same clusters as the backup, and their epochs must be known.
+ */
+function listKeptStore(state: StateFolder, words: Words, clusters: readonly string[]): string[] {
+  const dataFolder = dataFolderOf(state);
+  const isKept =
+    describeShape(readUpWords(readDataFiles(state, dataFolder))) === describeShape(words) &&
+    clusters.every((name) => readPresentRecord(state, name) !== undefined);
+  return isKept ? listStore(dataFolder) : [];
+}
+
 /** A damaged record must not prevent the restore that replaces it. */
-function readPresentEpoch(state: StateFolder, cluster: string): number {
+function readPresentRecord(state: StateFolder, cluster: string): ClusterRecord | undefined {
   try {
-    return readClusterRecord(recordPathOf(state.clusterRecordPath, cluster))?.epoch ?? 0;
+    return readClusterRecord(recordPathOf(state.clusterRecordPath, cluster));
   } catch {
-    return 0;
+    return undefined;
   }
 }
 

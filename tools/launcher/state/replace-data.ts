@@ -20,11 +20,14 @@ const isDataSecret = (name: string): boolean =>
 const isRecord = (name: string): boolean => /^cluster(-[a-z0-9-]+)?\.json$/.test(name);
 export const isServerFolder = (name: string): boolean => /(^|-)postgres(-\d+)?$/.test(name);
 /** The store has the clusters' records, and the settings to which applied-values.json refers. */
-export const isOfStore = (name: string): boolean => /^(store-\d|applied-values\.json)$/.test(name);
+const isOfStore = (name: string): boolean => /^(store-\d|applied-values\.json)$/.test(name);
 const isOfData = (name: string): boolean => isServerFolder(name) || isOfStore(name) || name === 'evolve.json';
 
 const list = (folder: string, isWanted: (name: string) => boolean): string[] =>
   existsSync(folder) ? readdirSync(folder).filter(isWanted) : [];
+
+export const listStore = (dataFolder: string): string[] =>
+  list(dataFolder, isOfStore).map((name) => join(dataFolder, name));
 
 /** Exists from the decision to replace the data until the replacement is complete. It has the layout of a state folder. */
 export const replacementOf = (state: StateFolder): string => join(dataFolderOf(state), 'restoring');

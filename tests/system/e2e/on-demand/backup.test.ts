@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, statfsSync, writeFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { ControlClient } from '#client/control-client.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
 import { atomicProtocols, richAccounts } from '../../../support/customer/plan.js';
 import { TestCustomer } from '../../../support/customer/test-customer.js';
 import { itIf } from '../../../support/run/it-if.js';
@@ -59,7 +61,7 @@ it.each([
   expect((await tristate(['order', '--state', shop.stateFolder])).stdout).toContain('CONFIRMED');
 });
 
-it('restores after failovers while customers buy, also after kills, and survives the next failover', async () => {
+it('restores after failovers while customers buy, also after kills, keeps its settings, and survives the next failover', async () => {
   await start(10);
   const state = ['--state', shop.stateFolder];
   const failOver = async () =>
@@ -70,6 +72,10 @@ it('restores after failovers while customers buy, also after kills, and survives
   await early.order();
   const late = await TestCustomer.open(shop.url, { checksStock: false, balances: richAccounts(3) });
   await backUp(shop, file);
+  await failOver();
+  const control = new ControlClient(new FrontDoorClient(shop.url), shop.adminToken);
+  await control.balancing.change({ frontDoor: 'least-conn', weights: { 'order-1': 50 } });
+  await control.database.setMode('cold');
   await late.during(
     async () => {
       for (const [text, signal] of [
@@ -87,6 +93,11 @@ it('restores after failovers while customers buy, also after kills, and survives
     },
     { pauseMs: 100, retries: false },
   );
+  expect(await control.balancing.read()).toMatchObject({
+    frontDoor: 'least-conn',
+    weights: { 'order-1': 50 },
+  });
+  expect(await control.database.readAll()).toMatchObject([{ mode: 'cold', primary: 'postgres-1' }]);
   await failOver();
   expect((await early.order()).status).toBe('CONFIRMED');
   await early.requireCorrectBooks();

@@ -27,4 +27,23 @@ export function describeOutage(console: () => ConsoleUnderTest): void {
       await close();
     }
   });
+
+  it('names a missing instance in a presentation, without covering the stock of a product', async () => {
+    const { shop, openPage } = console();
+    const truth = new CustomersTruth(shop);
+    const store = await openPage('/?lang=en&present');
+    const stock = store.page.locator('.product .stock').first();
+    await stock.waitFor();
+    await truth.keepDown(['account-1']);
+    try {
+      const sentence = await store.page
+        .locator('.availability', { hasText: 'others do the work' })
+        .boundingBox();
+      expect((await stock.boundingBox()).y).toBeGreaterThanOrEqual(sentence.y + sentence.height);
+    } finally {
+      await truth.heal();
+    }
+    await store.page.locator('.availability').waitFor({ state: 'detached' });
+    await store.close();
+  });
 }

@@ -157,6 +157,7 @@ function describeCrash(language: keyof typeof words) {
     } finally {
       await faults.clearAll();
     }
+    await talk.screen.locator('.fault-bar').waitFor({ state: 'detached' });
   });
 
   it('shows its locks', async () => {

@@ -38,7 +38,8 @@ describe('a shop with own values', () => {
     const customer = await Customer.open(shop.url, 123);
     await control().balancing.change({ frontDoor: 'ip-hash', grpc: 'ewma' });
 
-    const smaller = ['--values', 'charts/tristate/ci/minimal-values.yaml'];
+    // The store has the operator's settings, so it stays.
+    const smaller = ['--values', 'charts/tristate/ci/minimal-values.yaml', '--set', 'store.replicas=3'];
     expect(await up(...file, ...smaller)).toContain('balancing.grpc stays ewma');
     expect(await control().balancing.read()).toMatchObject({ frontDoor: 'weighted', grpc: 'ewma' });
 

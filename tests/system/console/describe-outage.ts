@@ -31,6 +31,7 @@ export function describeOutage(console: () => ConsoleUnderTest): void {
   it('names a missing instance in a presentation, without covering the stock of a product', async () => {
     const { shop, openPage } = console();
     const truth = new CustomersTruth(shop);
+    await truth.register();
     const store = await openPage('/?lang=en&present');
     const stock = store.page.locator('.product .stock').first();
     await stock.waitFor();

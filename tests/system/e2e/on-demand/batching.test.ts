@@ -27,7 +27,9 @@ describe('orders.batching', () => {
     const orders = (await customer.settle()).filter(({ kind }) => kind === 'order');
     const off = await readMetrics();
     expect(orders).toHaveLength(32);
-    expect(off(/^sql_statement_duration_seconds_count.*"order-insert"/)).toBeGreaterThanOrEqual(32);
+    expect(off(/^sql_statement_duration_seconds_count.*"order-insert(-annotated)?"/)).toBeGreaterThanOrEqual(
+      32,
+    );
     expect(off(/^transaction_log_records_total/)).toBeGreaterThan(64);
     expect(off(/^transaction_log_writes_total/)).toBe(off(/^transaction_log_records_total/));
 

@@ -114,14 +114,16 @@ describe.each([
   });
 
   it('loses its share of the debits as the wrong release, and `verify` names these orders', async () => {
-    const customer = await Customer.open(shop().url);
+    // Only an operator may choose 3PC.
+    const customer = await Customer.ofOperator(shop());
     const opening = await customer.latestBalanceMinor();
     await run('release', 'start', ...shipped('wrong'));
     const { answers, priceMinor } = await order(customer, 100);
     expect(answers.filter(({ status }) => status >= 300)).toEqual([]);
     await run('release', 'start', '--set', 'services.account.canary.percent=100');
     const preparing = stage === 10 ? ['2pc', '3pc'] : [];
-    for (const protocol of preparing) await order(customer, 1, protocol);
+    for (const protocol of preparing)
+      expect((await order(customer, 1, protocol)).answers).toMatchObject([{ status: 201 }]);
     await run('release', 'rollback');
 
     const damaged = violatingGids(await shop().verify('--wait', '2')).length;

@@ -15,7 +15,7 @@ export const knownBugs: readonly KnownBug[] = [
     file: 'services/order/adapters/orders.ts',
     search: 'WHERE order_id = id) IS TRUE',
     replacement: 'WHERE false) IS TRUE',
-    suite: 'tests/system/samples/histories.test',
+    suite: 'tests/npm-test/engine/coordinated-orders.test',
   },
   {
     bug: 'answers: a synchronous failover loses sessions',

@@ -53,8 +53,10 @@ export const projects = [
     name: 'servers',
     script: 'test:system',
     lane: 'servers',
-    folders: ['tests/system/crash', 'tests/system/integration', 'tests/system/other-machines'],
+    folders: ['tests/system/crash', 'tests/system/integration'],
   },
+  // These suites start no shop. Their lane is the shorter of the two.
+  { name: 'other-machines', script: 'test:system', lane: 'shops', folders: ['tests/system/other-machines'] },
   {
     name: 'chart',
     script: 'test:system',

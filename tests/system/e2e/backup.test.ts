@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { replacementOf } from '#launcher/state/replace-data.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { lockForRestore } from '#launcher/state/shop-lock.js';
@@ -36,14 +36,17 @@ jest.setTimeout(600_000);
 
 let shop, other, folder, file;
 
-beforeEach(async () => {
+async function createShops() {
   [shop, other] = [await TestShop.create(1), await TestShop.create(1)];
   chmodSync(shop.stateFolder, 0o700);
   rmSync(other.stateFolder, { recursive: true });
+}
+const removeShops = () => Promise.all([shop.remove(), other.remove()]);
+
+beforeEach(() => {
   folder = newTempFolder();
   file = join(folder, 'shop.backup');
 });
-afterEach(() => Promise.all([shop.remove(), other.remove()]));
 
 const urlOf = ({ stateFolder }) =>
   readRunRecord(findStateFolder(stateFolder)).url.replace('localhost', '127.0.0.1');
@@ -64,89 +67,108 @@ async function expectRefusal(args, text, variables?) {
   expect(exitCode).toBe(1);
 }
 
-it('restores into the same shop only after a confirmation, can undo that, and restores into a second shop', async () => {
-  await shop.start();
-  const hasFirst = await order(shop);
-  expect((await backUp(shop, file)).orders).toBe(1);
-  expect(statSync(file).mode & 0o777).toBe(0o600);
-  const hasSecond = await order(shop);
+describe('a running shop', () => {
+  beforeAll(async () => {
+    await createShops();
+    await shop.start();
+  });
+  afterAll(removeShops);
 
-  await expectRefusal(restoreArguments(shop, file), 'The shop has 2 orders.');
-  expect(await hasSecond(shop)).toBe(true);
-  const { orders, setAsideIn, verify } = await restore(shop, file);
-  expect([orders, verify.ok, await hasFirst(shop), await hasSecond(shop)]).toEqual([1, true, true, false]);
-  expect(urlOf(shop)).toBe(shop.url);
+  it('refuses wrong files and places before it changes anything, and damages no earlier file', async () => {
+    await backUp(shop, file);
+    const good = readFileSync(file);
+    const pids = await shop.pids();
+    const wrong = join(folder, 'wrong');
+    for (const [content, text] of [
+      [good.subarray(0, good.length / 2), 'cut off or altered'],
+      [gzipSync('some notes'), 'no backup of a shop'],
+      ['', 'is empty'],
+      ['some notes', 'no file that `tristate backup` has written'],
+    ]) {
+      writeFileSync(wrong, content);
+      await expectRefusal(restoreArguments(shop, wrong, '--yes'), text);
+    }
+    await expectRefusal(restoreArguments(shop, folder, '--yes'), 'no state folder');
+    await expectRefusal(restoreArguments(shop, shop.stateFolder, '--yes'), 'belongs to a running shop');
+    await expectRefusal(backupArguments(shop, wrong), 'Choose another name');
+    await expectRefusal(['backup', file], 'TRISTATE_URL names a shop', { TRISTATE_URL: shop.url });
+    const endOtherRestore = lockForRestore(findStateFolder(shop.stateFolder));
+    await expectRefusal(restoreArguments(shop, file, '--yes'), '`restore` runs on this shop');
+    endOtherRestore();
+    expect(await shop.pids()).toEqual(pids);
 
-  expect((await restore(shop, setAsideIn)).orders).toBe(2);
-  const [command] = commandsOfManual('backup.md', 'On one machine');
-  const places = { '../second-shop': other.stateFolder, 'shop.backup': file };
-  expect((await tristate(command.map((word) => places[word] ?? word))).stdout).toContain(
-    'All invariants hold',
-  );
-  expect([await hasFirst(other), await hasSecond(other), await hasSecond(shop)]).toEqual([true, false, true]);
-  expect((await tristate(['order', '--state', other.stateFolder])).stdout).toContain('CONFIRMED');
+    await interruptAt(backupArguments(shop, file), '✓ copy postgres', 'SIGKILL');
+    expect(readFileSync(file).equals(good)).toBe(true);
+    const { earlierFile } = await backUp(shop, file);
+    expect(readFileSync(earlierFile).equals(good)).toBe(true);
+    expect(readdirSync(folder).sort()).toEqual(['shop.1.backup', 'shop.backup', 'wrong']);
+  });
+
+  it('restores into the same shop only after a confirmation, can undo that, and restores into a second shop', async () => {
+    const hasFirst = await order(shop);
+    expect((await backUp(shop, file)).orders).toBe(1);
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+    const hasSecond = await order(shop);
+
+    await expectRefusal(restoreArguments(shop, file), 'The shop has 2 orders.');
+    expect(await hasSecond(shop)).toBe(true);
+    const { orders, setAsideIn, verify } = await restore(shop, file);
+    expect([orders, verify.ok, await hasFirst(shop), await hasSecond(shop)]).toEqual([1, true, true, false]);
+    expect(urlOf(shop)).toBe(shop.url);
+
+    expect((await restore(shop, setAsideIn)).orders).toBe(2);
+    const [command] = commandsOfManual('backup.md', 'On one machine');
+    const places = { '../second-shop': other.stateFolder, 'shop.backup': file };
+    expect((await tristate(command.map((word) => places[word] ?? word))).stdout).toContain(
+      'All invariants hold',
+    );
+    expect([await hasFirst(other), await hasSecond(other), await hasSecond(shop)]).toEqual([
+      true,
+      false,
+      true,
+    ]);
+    expect((await tristate(['order', '--state', other.stateFolder])).stdout).toContain('CONFIRMED');
+  });
 });
 
-it('refuses wrong files and places before it changes anything, and damages no earlier file', async () => {
-  await shop.start();
-  await backUp(shop, file);
-  const good = readFileSync(file);
-  const pids = await shop.pids();
-  const wrong = join(folder, 'wrong');
-  for (const [content, text] of [
-    [good.subarray(0, good.length / 2), 'cut off or altered'],
-    [gzipSync('some notes'), 'no backup of a shop'],
-    ['', 'is empty'],
-    ['some notes', 'no file that `tristate backup` has written'],
-  ]) {
-    writeFileSync(wrong, content);
-    await expectRefusal(restoreArguments(shop, wrong, '--yes'), text);
-  }
-  await expectRefusal(restoreArguments(shop, folder, '--yes'), 'no state folder');
-  await expectRefusal(restoreArguments(shop, shop.stateFolder, '--yes'), 'belongs to a running shop');
-  await expectRefusal(backupArguments(shop, wrong), 'Choose another name');
-  await expectRefusal(['backup', file], 'TRISTATE_URL names a shop', { TRISTATE_URL: shop.url });
-  const endOtherRestore = lockForRestore(findStateFolder(shop.stateFolder));
-  await expectRefusal(restoreArguments(shop, file, '--yes'), '`restore` runs on this shop');
-  endOtherRestore();
-  expect(await shop.pids()).toEqual(pids);
+describe('a stopped shop', () => {
+  beforeEach(createShops);
+  afterEach(removeShops);
 
-  await interruptAt(backupArguments(shop, file), '✓ copy postgres', 'SIGKILL');
-  expect(readFileSync(file).equals(good)).toBe(true);
-  const { earlierFile } = await backUp(shop, file);
-  expect(readFileSync(earlierFile).equals(good)).toBe(true);
-  expect(readdirSync(folder).sort()).toEqual(['shop.1.backup', 'shop.backup', 'wrong']);
-});
+  it('restores the folder that the manual of 0.9.0 made, and leaves the data of a moved shop alone', async () => {
+    expect(
+      (await tristate(shop.upArguments, join(buildRelease(lastRelease), 'bootstrap/cli.mjs'))).exitCode,
+    ).toBe(0);
+    const hasFirst = await order(shop);
+    await copyStoppedShop(shop, file);
+    await shop.start();
+    const hasSecond = await order(shop);
+    await tristate(['down', '--state', shop.stateFolder]);
+    renameSync(shop.stateFolder, other.stateFolder);
 
-it('restores the folder that the manual of 0.9.0 made, and leaves the data of a moved shop alone', async () => {
-  expect(
-    (await tristate(shop.upArguments, join(buildRelease(lastRelease), 'bootstrap/cli.mjs'))).exitCode,
-  ).toBe(0);
-  const hasFirst = await order(shop);
-  await copyStoppedShop(shop, file);
-  await shop.start();
-  const hasSecond = await order(shop);
-  await tristate(['down', '--state', shop.stateFolder]);
-  renameSync(shop.stateFolder, other.stateFolder);
+    await restore(shop, file);
+    await other.start();
+    expect([await hasFirst(shop), await hasSecond(shop), await hasSecond(other)]).toEqual([
+      true,
+      false,
+      true,
+    ]);
+  });
 
-  await restore(shop, file);
-  await other.start();
-  expect([await hasFirst(shop), await hasSecond(shop), await hasSecond(other)]).toEqual([true, false, true]);
-});
+  it('backs up a stopped shop, and completes a restore that was killed while it replaced the data', async () => {
+    await shop.start();
+    const hasFirst = await order(shop);
+    await tristate(['down', '--state', shop.stateFolder]);
+    await backUp(shop, file);
+    // A kill has left the only server in the folder that was to be set aside.
+    const state = findStateFolder(shop.stateFolder);
+    const aside = join(replacementOf(state), 'aside-killed');
+    for (const path of [`${aside}/data`, `${aside}/secrets`]) mkdirSync(path, { recursive: true });
+    renameSync(join(dataFolderOf(state), 'postgres-1'), `${aside}/data/postgres-1`);
+    await expect(shop.start()).rejects.toThrow('was interrupted');
 
-it('backs up a stopped shop, and completes a restore that was killed while it replaced the data', async () => {
-  await shop.start();
-  const hasFirst = await order(shop);
-  await tristate(['down', '--state', shop.stateFolder]);
-  await backUp(shop, file);
-  // A kill has left the only server in the folder that was to be set aside.
-  const state = findStateFolder(shop.stateFolder);
-  const aside = join(replacementOf(state), 'aside-killed');
-  for (const path of [`${aside}/data`, `${aside}/secrets`]) mkdirSync(path, { recursive: true });
-  renameSync(join(dataFolderOf(state), 'postgres-1'), `${aside}/data/postgres-1`);
-  await expect(shop.start()).rejects.toThrow('was interrupted');
-
-  await restore(shop, file);
-  expect(await hasFirst(shop)).toBe(true);
-  expect((await restore(shop, join(dataFolderOf(state), 'aside-killed'))).orders).toBe(1);
+    await restore(shop, file);
+    expect(await hasFirst(shop)).toBe(true);
+    expect((await restore(shop, join(dataFolderOf(state), 'aside-killed'))).orders).toBe(1);
+  });
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
 import { repository, useShop } from './shop.js';
+import { describeStandardClients } from './standard-clients.js';
 
 const shop = useShop(10);
 const page = readFileSync(join(repository, 'docs/guide/call-the-api.md'), 'utf8');
@@ -32,3 +33,5 @@ it('the commands of "Call the API" print what the page shows', async () => {
   });
   expect(withoutVaryingParts(stdout)).toBe(withoutVaryingParts(blocksOf('text')));
 });
+
+describeStandardClients(shop);

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import createClient from 'openapi-fetch';
-import { waitUntil } from '../e2e/wait-until.js';
+import { waitUntil } from './wait-until.js';
 
 /** A client that knows only the document, and compares each response with it. */
 export class DocumentClient {

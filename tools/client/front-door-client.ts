@@ -163,9 +163,14 @@ export function describeError(error: unknown): string {
 export function describeLastAnswer(answer: Answer): string {
   if (!isWorthRetrying(answer) || answer.cause === 'server-fault') return describeAnswer(answer);
   return (
-    `${describeAnswer(answer)}. The shop is down, or its machine is too busy: check it with \`tristate status\`, ` +
+    `${describeAnswerWithPeriod(answer)} The shop is down, or its machine is too busy: check it with \`tristate status\`, ` +
     'stop other programs, and try again.'
   );
+}
+
+/** Describes a response at the end of a sentence. The detail of a problem may already end with a period. */
+export function describeAnswerWithPeriod(answer: Answer): string {
+  return describeAnswer(answer).replace(/\.?$/, '.');
 }
 
 /** Describes an unexpected response in one line. */

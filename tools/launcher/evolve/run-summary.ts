@@ -52,7 +52,11 @@ export async function summarize(shop: ShopParts, run: EvolveRun, ended: EndedRun
     run.canWrite = failure === undefined;
     run.outages = listOutages(run, ended);
     if (failure !== undefined) {
-      addError(run, `The shop cannot write. ${failure}`);
+      // A step has usually failed for the same reason.
+      addError(
+        run,
+        run.error?.includes(failure) ? 'The shop cannot write.' : `The shop cannot write. ${failure}`,
+      );
       return;
     }
     const differences = await compareServers(shop, databases, run, ended);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { Failure } from '#client/failure.js';
-import { describeAnswer, FrontDoorClient } from '#client/front-door-client.js';
+import { describeAnswerWithPeriod, FrontDoorClient } from '#client/front-door-client.js';
 import { waitFor } from '#client/wait-for.js';
 import {
   readSmokeTestOrders,
@@ -118,7 +118,7 @@ export class SmokeTest {
       if (answer.kind === 'answer' && answer.status === 409) key = randomUUID();
       if (performance.now() > endMs)
         throw new Failure(
-          `A smoke-test order had no outcome after ${orderTimeoutMs / 1_000} s: ${describeAnswer(answer)}.`,
+          `A smoke-test order had no outcome after ${orderTimeoutMs / 1_000} s: ${describeAnswerWithPeriod(answer)}`,
         );
     }
   }

@@ -71,14 +71,14 @@ it('resumes a run to another layout after a crash, and stops nothing for a comma
 it('keeps the given synchronous mode after Ctrl-C in the second step, and then the mode of each cluster', async () => {
   const customer = await sellingShop(7, '--set postgres.synchronous=none');
   let isInterrupted = false;
-  const given = '--set postgres.layout=separate --set postgres.synchronous=flush';
+  const given = '--set postgres.layout=separate --set postgres.synchronous=remote_apply';
   const cancelled = await folder.tristate(`evolve --to 9 ${given}`, (text) => {
     if (text.includes('Stage 8 → 9')) isInterrupted ||= folder.command.kill('SIGINT');
   });
   expect(cancelled).toEqual(fails('The shop is at stage 8'));
-  expect(cancelled.text).toMatch(/synchronous +flush/);
+  expect(cancelled.text).toMatch(/synchronous +remote_apply/);
   expect(Object.values(await replication())).toEqual(Array(4).fill('sync'));
-  expect(await folder.tristate('evolve --to 9')).toEqual(succeeds('--set postgres.synchronous=flush'));
+  expect(await folder.tristate('evolve --to 9')).toEqual(succeeds('--set postgres.synchronous=remote_apply'));
   expect(Object.values(await replication())).toEqual(Array(4).fill('sync'));
 
   expect(await folder.tristate('database synchronous none --cluster inventory')).toEqual(succeeds());
@@ -112,7 +112,8 @@ it("restores the operator's mode before the switch, and applies the given mode a
 });
 
 it('fails a run whose servers differ from the record', async () => {
-  await sellingShop(5);
+  // In the default mode, the shop could not write without its replica, and the smoke test would fail first.
+  await sellingShop(5, '--set postgres.synchronous=none');
   expect(await folder.tristate('process kill postgres-2 --for 300s')).toEqual(succeeds());
   const { exitCode, text } = await folder.tristate('evolve --to 6 --json');
   expect({ exitCode, ...JSON.parse(text.slice(text.indexOf('{'))) }).toMatchObject({
@@ -120,6 +121,15 @@ it('fails a run whose servers differ from the record', async () => {
     error: expect.stringContaining('postgres has replicas 0 instead of 1'),
     servers: { layout: 'shared', clusters: [{ name: '', databases: ['shop'], replicas: 0 }] },
   });
+});
+
+it('stays at its stage if the only synchronous replica is down, and gives the reason once', async () => {
+  await sellingShop(5);
+  expect(await folder.tristate('process kill postgres-2 --for 300s')).toEqual(succeeds());
+  const run = await folder.tristate('evolve --to 6');
+  expect(run).toEqual(fails('The shop cannot write.'));
+  expect(run.text).toContain('The shop is at stage 5');
+  expect(run.text.match(/Nothing was written: retry\.+/g)).toEqual(['Nothing was written: retry.']);
 });
 
 it('returns to the evolved values after a change of the stage in the console', async () => {

@@ -25,7 +25,10 @@ export function dataOf(values: Values): string[] {
  * @param others the options that are not chart values, for example ` --port 9000`
  */
 export function upOptionsOf(values: Values, others: string): string {
-  return `--stage ${values.stage.number}${setOptionsOf(differencesFromStage(values))}${others}`;
+  // `up` refuses --external for values that name no external server.
+  const namesServer = !values.postgres.enabled || values.redis.externalUrl !== '';
+  const options = namesServer ? others : others.replace(' --external', '');
+  return `--stage ${values.stage.number}${setOptionsOf(differencesFromStage(values))}${options}`;
 }
 
 export function upCommand({ path }: StateFolder, { upOptions }: Pick<RecordedData, 'upOptions'>): string {

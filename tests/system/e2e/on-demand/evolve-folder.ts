@@ -48,6 +48,6 @@ export async function followRefusal(words: string, reason: string, options = '')
   const command =
     refusal.text.match(/^ {2}(npx tristate|env PGPASSWORD|kill|mv|df) ?.*/gm)?.at(-1) ?? 'false';
   const output = await folder.paste(`${command.trim()} ${options}`);
-  expect({ command, ...output }).toEqual({ command, ...succeeds() });
+  expect(output.exitCode === 0 ? 'succeeds' : `${command}\n${output.text}`).toBe('succeeds');
   return output;
 }

@@ -58,6 +58,7 @@ interface EvolveOptions extends CommonOptions, ValuesOptions {
 const pollMs = 200;
 /** The connections of a killed process close just before it leaves the list of processes. */
 const exitTimeoutMs = 1_000;
+const stopTimeoutMs = 60_000;
 
 export function addEvolve(program: Command): void {
   const command = program
@@ -154,13 +155,16 @@ async function runTo(request: EvolveRequest, options: EvolveOptions): Promise<Ev
   const isRunning = state !== undefined && findLiveRun(state)?.phase === 'ready';
   if (state === undefined || last.state === 'done' || (last.state === 'failed' && isRunning)) return last;
   // A shop that was stopped with `down` or Ctrl-C has said so in its record, or has none.
-  if (readRunRecord(state)?.phase !== 'ready')
+  if (readRunRecord(state)?.phase !== 'ready') {
+    // The suggested command fails while the launcher is still stopping its processes.
+    await waitFor(() => findLiveRun(state) === undefined, { timeoutMs: stopTimeoutMs });
     return accepted(
       {
         refused: `The shop was stopped. No confirmed order is lost. To continue, start it, and run this command again:\n  ${restartCommand(state)}`,
       },
       options,
     );
+  }
   if (await wasKilledAtSwitch(last, state)) return runTo({ ...request, fault: undefined }, options);
   const method = request.method === 'live' ? '' : ` --method ${request.method}`;
   const refused =

@@ -20,7 +20,7 @@ describe('a shop of stage 10, on demand', () => {
     products = all.filter(({ available }) => available > 1_000);
   });
 
-  describe('of which a process is killed while orders come in', () =>
+  describe('of which a process is killed while orders come in', () => {
     describeKills(shop, [
       'order-1',
       'inventory-1',
@@ -31,7 +31,8 @@ describe('a shop of stage 10, on demand', () => {
       'redis',
       'database-failover-1',
       'a replica',
-    ]));
+    ]);
+  });
 
   describeRemoteCommands(shop);
   describeSilence(shop, () => products.slice(0, 2));

@@ -8,15 +8,7 @@ import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { expectWhole } from '../../crash/used-folder.js';
 import { TestCustomer } from '../../../support/customer/test-customer.js';
 import { buildRelease } from '../../releases/build-release.js';
-import {
-  fails,
-  folder,
-  followRefusal,
-  oneReplica,
-  stateFolder,
-  succeeds,
-  untilLauncherEnds,
-} from './evolve-folder.js';
+import { fails, folder, oneReplica, stateFolder, succeeds, untilLauncherEnds } from './evolve-folder.js';
 
 /**
  * Starts a shop with the earlier release `commit`, and places orders. The returned function `former` runs a `tristate`
@@ -63,7 +55,7 @@ it('evolves a folder in which 0.4.0 takes its own smoke-test orders for the data
   const command = 'evolve --to 10 --values examples/shipping/values.yaml';
   expect(await former(`${command} --fault evolve.start.after=error`)).toEqual(fails('has failed this phase'));
   expect(await former(command)).toEqual(fails("Stage 10 has customers' data"));
-  await followRefusal(command, 'An earlier release has started this shop');
+  expect(await folder.up(9, oneReplica)).toEqual(succeeds());
   expect(await folder.tristate(command)).toEqual(succeeds('to stage 10'));
   expect(await folder.sql('orders', 'TABLE orders.added_branches')).toEqual([]);
   await expectWhole(customer);

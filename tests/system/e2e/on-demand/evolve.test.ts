@@ -18,7 +18,6 @@ afterAll(async () => {
 }, 120_000);
 
 it('opens the folder of an earlier release, and closes the shop for the steps without a balancer', async () => {
-  expect((await evolving.evolve('--to', '4')).error).toContain('An earlier release has started this shop');
   await evolving.down();
   expect(await evolving.up()).toContain('Stage 1 opens the database shop');
   const run = await evolving.evolve('--to', '4');

@@ -58,7 +58,10 @@ test.each([
   '%s waits with its own call, and reads only where it finds something',
   async (model, selector) => {
     const { echoes, calls } = await countCalls(model);
-    const waits = Object.entries(calls).find(([name]) => selector.test(name))?.[1];
+    // The event loop of Node also waits, with a call whose name can match too.
+    const waits = Math.max(
+      ...Object.entries(calls).map(([name, count]) => (selector.test(name) ? count : 0)),
+    );
     expect(waits).toBeGreaterThan(echoes / connections / 2);
     expect(calls['read']).toBeGreaterThanOrEqual(echoes);
     expect(calls['read']).toBeLessThan(1.2 * echoes);

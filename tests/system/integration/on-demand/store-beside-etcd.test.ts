@@ -77,10 +77,11 @@ const groups: Readonly<Record<string, readonly Step[]>> = {
   watches: [
     ...['w/1 a', 'w/2 b', 'w/1 c'].map((pair) => command(`put ${pair}`)),
     command('del w/1'),
-    watch('w/1 --rev 2', 8),
-    watch('--prefix w/ --rev 1 --prev-kv', 15),
+    // The empty value of the deletion is a line too.
+    watch('w/1 --rev 2', 9),
+    watch('--prefix w/ --rev 1 --prev-kv', 16),
     watch('--prefix w/ --rev 2 -w json', 1),
-    watch('w/1 w/2 --rev 1', 8),
+    watch('w/1 w/2 --rev 1', 9),
   ],
   leases: [
     command('lease grant 100'),

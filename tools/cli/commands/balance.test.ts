@@ -33,7 +33,7 @@ describe('balance', () => {
   });
 
   it('reports that the strategy ignores the weights', () => {
-    const weights = { 'order-1': 100, 'order-2': 30 };
+    const weights = { 'order-2': 30, 'order-1': 100 };
     const blind = { frontDoor: 'round-robin', grpc: 'round-robin', adaptive: false, weights } as const;
     expect(describeBalancing(blind)).toEqual([
       'nginx             round-robin',

@@ -106,8 +106,8 @@ function show(balancing: Balancing, json: true | undefined): void {
 }
 
 export function describeBalancing({ frontDoor, grpc, adaptive, eject, weights }: Balancing): string[] {
-  const names = Object.keys(weights);
-  const width = Math.max(...names.map((name) => name.length), 'between services'.length);
+  const names = Object.keys(weights).toSorted();
+  const width = Math.max(...names.map((name) => `  ${name}`.length), 'between services'.length);
   const isBlind = frontDoor === 'round-robin' && grpc === 'round-robin';
   return [
     `${'nginx'.padEnd(width)}  ${frontDoor}`,

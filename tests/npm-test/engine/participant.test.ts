@@ -161,7 +161,8 @@ describe('a participant', () => {
     expect(await tell('apply', reserve({ sku: one, quantity: 2, priceMinor: 100 }, missing))).toBe(
       'unknown-sku',
     );
-    expect(await tell('apply', reserve({ sku: one, quantity: 2, priceMinor: 99 }))).toBe('price-changed');
+    for (const priceMinor of [99, 101])
+      expect(await tell('apply', reserve({ sku: one, quantity: 2, priceMinor }))).toBe('price-changed');
     expect(await stockOf(database, one)).toEqual({ available: 5, sold: 0 });
     expect(await stockOf(database, other)).toEqual({ available: 1, sold: 0 });
   });

@@ -27,6 +27,18 @@ it('a new release has volumes for PostgreSQL, the store and the record of the fa
   ]);
 });
 
+it.each([
+  [true, 'Retain'],
+  [false, 'Delete'],
+])('with retainOnUninstall=%s, all volumes have the policy %s', (retains, whenDeleted) => {
+  const sets = objectsOf(render(undefined, `persistence.retainOnUninstall=${retains}`)).filter(
+    ({ spec }) => spec?.volumeClaimTemplates,
+  );
+  expect(sets.map(({ spec }) => spec.persistentVolumeClaimRetentionPolicy)).toEqual(
+    Array(3).fill({ whenDeleted, whenScaled: 'Retain' }),
+  );
+});
+
 it.each(['ci/default-values.yaml', 'stages/01-single.yaml', 'ci/managed-databases-values.yaml'])(
   'a plain upgrade leaves a release of %s without volumes as it is',
   (file) => {

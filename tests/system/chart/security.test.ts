@@ -71,10 +71,12 @@ describe.each(valueFiles)('every pod with %s', (file) => {
 
   it('has separate checks for liveness and readiness, which do not depend on the database', () =>
     expectOfEach(({ pod }) => {
-      for (const { livenessProbe, readinessProbe } of pod.containers) {
+      for (const { name, livenessProbe, readinessProbe } of pod.containers) {
         if (livenessProbe?.httpGet !== undefined) expect(livenessProbe.httpGet.path).toBe('/healthz');
         if (readinessProbe?.httpGet !== undefined)
-          expect(readinessProbe.httpGet.path).toMatch(/^\/(readyz|healthz)$/);
+          expect(readinessProbe.httpGet.path).toBe(
+            ['nginx', 'console'].includes(name) ? '/healthz' : '/readyz',
+          );
       }
     }));
 
@@ -89,6 +91,27 @@ describe.each(valueFiles)('every pod with %s', (file) => {
     const deny = policies.find(({ metadata }) => metadata.name.endsWith('-deny'));
     expect(deny?.spec).toMatchObject({ policyTypes: ['Ingress', 'Egress'] });
     expect(deny?.spec).not.toHaveProperty('ingress');
+  });
+
+  it('admits connections only to ports on which a pod listens', () => {
+    const listening = workloads
+      .flatMap(containersOf)
+      .flatMap(({ ports = [] }) => ports.map((port) => port.containerPort));
+    const admitted = objects
+      .filter(({ kind }) => kind === 'NetworkPolicy')
+      .flatMap(({ spec }) => spec.ingress ?? [])
+      .flatMap(({ ports = [] }) => ports.map(({ port }) => port));
+    expect(admitted.filter((port) => !listening.includes(port))).toEqual([]);
+  });
+
+  it('has an address before it is ready, if it belongs to a StatefulSet', () => {
+    const names = objects.filter(({ kind }) => kind === 'StatefulSet').map(({ spec }) => spec.serviceName);
+    const services = objects.filter(
+      ({ kind, metadata }) => kind === 'Service' && names.includes(metadata.name),
+    );
+    expect(
+      services.filter(({ spec }) => !spec.publishNotReadyAddresses).map(({ metadata }) => metadata.name),
+    ).toEqual([]);
   });
 });
 

@@ -2,6 +2,7 @@ import { runsAll } from '../../support/run/runs-all.js';
 import { describe, expect, it } from '@jest/globals';
 import { z } from 'zod';
 import { tristate, type TestShop } from './shop.js';
+import { ShopClient } from './shop-client.js';
 import { waitUntil } from './wait-until.js';
 
 const reportSchema = z.object({
@@ -33,6 +34,21 @@ const levelsOnDemand: readonly Level[] = [
 
 /** The consistency levels on the running shop, by the command that judges them, with a replica that is really late. */
 export function describeConsistency(shop: () => TestShop): void {
+  it('reads a product from the database after an operator has evicted it from the cache', async () => {
+    const admin = new ShopClient(shop().url, shop().adminToken);
+    const body = { sku: 'EVICTED-1', name: 'Evicted', priceMinor: 1, available: 1 };
+    expect((await admin.call('POST', '/control/products', { body })).status).toBe(201);
+    const readSource = async () =>
+      (await fetch(`${shop().url}/api/products/${body.sku}`, { method: 'HEAD' })).headers.get('x-read-from');
+    await waitUntil(
+      'a read from the cache',
+      shownDeadlineMs,
+      async () => (await readSource()) === 'cache' || undefined,
+    );
+    expect((await admin.call('DELETE', `/control/products/cache/${body.sku}`)).status).toBe(200);
+    expect(await readSource()).toMatch(/^postgres-/);
+  });
+
   describe('consistency with a lagging replica', () => {
     it.each([...levels, ...(runsAll ? levelsOnDemand : [])])(
       '%s %j keeps its guarantees',

@@ -74,6 +74,8 @@ describe('the coordinator’s log', () => {
     };
     await log.append(old, { kind: 'begin' }, true);
     await log.append(ended, { kind: 'begin' }, true);
+    // With a second open transaction, the mark must stay at the older transaction.
+    await log.append(newTransaction(), { kind: 'begin' }, true);
     await log.append(ended, { kind: 'end' }, true);
     await log.passEnded();
     expect(await open()).toEqual([old.gid]);

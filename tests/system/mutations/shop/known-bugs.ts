@@ -46,6 +46,13 @@ export const knownBugs: readonly KnownBug[] = [
     suite: 'packages/database/consistency/session-loss.test',
   },
   {
+    bug: 'one database: an order pays a price that has since fallen',
+    file: 'services/inventory/adapters/stock-statements.ts',
+    search: 'WHEN price_minor <> quoted THEN 2',
+    replacement: 'WHEN price_minor > quoted THEN 2',
+    suite: 'tests/npm-test/engine/participant.test',
+  },
+  {
     bug: 'one database: a product is sold once more than there is',
     file: 'services/inventory/adapters/stock-statements.ts',
     search: 'WHEN available < quantity THEN 3',
@@ -79,6 +86,13 @@ export const knownBugs: readonly KnownBug[] = [
     search: 'decisions.length < batch.branches.length',
     replacement: 'decisions.length === 0',
     suite: 'tests/npm-test/engine/participant-two-phase.test',
+  },
+  {
+    bug: 'coordinator: a takeover misses the older of two open transactions',
+    file: 'services/coordinator/adapters/log-statements.ts',
+    search: 'SELECT min(seq) FROM coordinator.log AS begun',
+    replacement: 'SELECT max(seq) FROM coordinator.log AS begun',
+    suite: 'tests/system/integration/transaction-log.test',
   },
   {
     bug: 'coordinator: a branch in doubt is aborted before the log is read',

@@ -6,6 +6,7 @@ import { deployShop } from '#deploy/deploy-shop.js';
 import { defaultCluster, type DeployOptions } from '#deploy/options.js';
 import { wholeNumber } from './options.js';
 import { addValuesOptions } from './values-options.js';
+import { refuseOptionsOfNpm } from './options-of-npm.js';
 
 /** The command line of `npm run deploy`. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -56,10 +57,7 @@ function readOptions(args: readonly string[]): DeployOptions {
     )
     .option('--dry-run', 'print the commands, and change nothing')
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
-  // npm keeps the options before `--` for itself, so `npm run deploy --dry-run` would really deploy.
-  const kept = command.options.find((option) => process.env[`npm_config_${option.name().replace('-', '_')}`]);
-  if (kept)
-    command.error(`npm has taken ${kept.long} for itself. Write the options after \`npm run deploy --\`.`);
+  refuseOptionsOfNpm(command, 'deploy');
   const options = command.parse(args, { from: 'user' }).opts<DeployOptions>();
   const ofStage =
     options.stage === undefined ? [] : [findOverlay(join(chartFolder, 'stages'), options.stage)];

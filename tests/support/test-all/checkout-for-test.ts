@@ -26,10 +26,10 @@ export class CheckoutForTest {
   }
 
   /** @param units the source text of the second argument of the module's `main` */
-  start(module: 'main' | 'search', units: string, args: readonly string[]) {
+  start(module: 'main' | 'search', units: string, args: readonly string[], env = process.env) {
     const program = `import('./dist/tests/support/test-all/${module}.js').then(({ main }) =>
       main(${JSON.stringify(args)}, ${units}, ${JSON.stringify(this.folder)}));`;
-    const child = spawn(process.execPath, ['--eval', program]);
+    const child = spawn(process.execPath, ['--eval', program], { env });
     let text = '';
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));

@@ -104,6 +104,19 @@ it('lists a measured time only for a unit that has passed', async () => {
   );
 });
 
+it('runs nothing if npm has taken an option for itself', async () => {
+  const units = JSON.stringify([{ name: 'a', minutes: 1, command: ['--eval', passes] }]);
+  const { ended } = checkout.start('main', units, [], { ...process.env, npm_config_list: 'true' });
+  expect(await ended).toEqual(result(2, [], 'npm has taken --list'));
+});
+
+it('names the file that sets a result aside, and the unit that a short name may mean', async () => {
+  await run({ 'ci/a': passes });
+  checkout.write('notes.txt');
+  expect(await run({ 'ci/a': passes }, '--summary')).toEqual(result(1, [], 'another commit:\n  notes.txt'));
+  expect(await run({ 'ci/a': passes }, 'a')).toEqual(result(2, [], 'did you mean ci/a'));
+});
+
 it.each(['a typo', '--summary --resume'])('rejects %s', async (line) => {
   expect(await run({ a: passes }, ...line.split(' '))).toEqual(result(2, [], /^error: /));
 });

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { root } from '#bootstrap/shared/folders.mjs';
+import { refuseOptionsOfNpm } from '#cli/options-of-npm.js';
 import { alignColumns } from '#rendering/text-table.js';
 import { runProgram } from '../run-program.js';
 import { gate } from './gate.js';
@@ -29,6 +30,7 @@ export async function main(args: readonly string[], all = gate, checkout = root)
     )
     .exitOverride()
     .action(async (names: string[], { list, summary, resume }: Options, command: Command) => {
+      refuseOptionsOfNpm(command, 'test:all');
       const chosen = selectUnits(all, names, command);
       const due = resume ? findDue(chosen) : chosen;
       if (list) return printList(due);

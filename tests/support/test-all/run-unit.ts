@@ -53,7 +53,7 @@ export async function runUnit(unit: Unit, interruption: AbortSignal): Promise<At
   const output = readFileSync(log, 'utf8');
   const attempt: Attempt = {
     ...started,
-    ...(!interruption.aborted && judgeOutput(exit, output, unit.allowsSkips)),
+    ...(interruption.aborted ? { reason: 'interrupted' } : judgeOutput(exit, output, unit.allowsSkips)),
     // If the code has changed meanwhile, the result belongs to neither commit.
     commit: [...new Set([started.commit, readCommit()])].join('..'),
     durationMs: Math.round(performance.now() - startedAtMs),

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { Command, Option } from 'commander';
 import { root } from '#bootstrap/shared/folders.mjs';
 import { wholeNumber } from '#cli/options.js';
+import { refuseOptionsOfNpm } from '#cli/options-of-npm.js';
 import { alignColumns } from '#rendering/text-table.js';
 import { runProgram } from '../run-program.js';
 import { listHarnesses, type Harness } from './harnesses.js';
@@ -52,9 +53,11 @@ export async function main(
     .option('--list', 'print the harnesses, with the most urgent first, and run nothing')
     .exitOverride()
     .action(async (names: string[], { minutes, once, seed, list }: Options, command: Command) => {
+      refuseOptionsOfNpm(command, 'test:search');
       const harnesses = selectUnits(findHarnesses(), names, command);
       const unseeded = harnesses.find(({ withSeed }) => withSeed === undefined);
-      if (seed !== undefined && unseeded) command.error(`error: ${unseeded.name} takes no seed; use --once`);
+      if (seed !== undefined && unseeded)
+        command.error(`error: ${unseeded.name} takes no seed; name a harness with new seeds, or use --once`);
       if (list) return printList(harnesses);
       await runAlone(harnesses, async (interruption) => {
         const choose = once || seed !== undefined ? eachOnce(harnesses) : withinBudget(harnesses, minutes);
@@ -64,6 +67,7 @@ export async function main(
           if (attempt.outcome === 'failed') console.log(`Repeat it: ${repeatCommand(attempt)}`);
           attempts.push(attempt);
         }
+        if (interruption.aborted) console.log('Interrupted.');
         if (!printResults(attempts)) process.exitCode ??= 1;
       });
     });

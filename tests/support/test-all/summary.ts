@@ -1,5 +1,5 @@
 import { alignColumns } from '#rendering/text-table.js';
-import { readAttempts, readCommit, resultsFile, type Attempt } from './results.js';
+import { listChangesSince, readAttempts, readCommit, resultsFile, type Attempt } from './results.js';
 import type { Unit } from './unit.js';
 
 const headings = {
@@ -68,6 +68,15 @@ export function printSummary(chosen: readonly Unit[], total = chosen.length): bo
     'Damaged lines, whose results are lost',
     damagedLines.map((line) => [`${resultsFile}:${line}`]),
   );
+  if (commit.includes('+'))
+    printSection(
+      'Uncommitted changes, which count as another commit',
+      (listChangesSince(commit) ?? []).map((path) => [path]),
+    );
+  if (units.some(({ status }) => status === 'flaky'))
+    console.log(
+      '\nA later pass does not cancel a failure. Mend the product or the check, and commit that change.',
+    );
   const passed = units.filter(({ status }) => status === 'passed');
   const minutes = passed.reduce((sum, { last }) => sum + (last?.durationMs ?? 0), 0) / 60_000;
   const tree = commit.includes('+') ? ', which has uncommitted changes' : '';

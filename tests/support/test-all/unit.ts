@@ -28,8 +28,11 @@ export function selectUnits<One extends Unit>(
   command: Command,
 ): One[] {
   const unknown = names.find((name) => !all.some((unit) => hasName(unit, name)));
-  if (unknown !== undefined)
-    command.error(`error: no unit or group is called "${unknown}"; --list prints the units`);
+  if (unknown !== undefined) {
+    const similar = all.find(({ name }) => name.endsWith(`/${unknown}`));
+    const advice = similar ? `did you mean ${similar.name}?` : '--list prints the units';
+    command.error(`error: no unit or group is called "${unknown}"; ${advice}`);
+  }
   return all.filter((unit) => names.length === 0 || names.some((name) => hasName(unit, name)));
 }
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { listFiles, root } from '#bootstrap/shared/folders.mjs';
+import { guideWalks } from '../../support/guide-walks.js';
 import { listGuidePages, readCommands } from '../../support/manual-commands.js';
 import { notRun } from './not-run.js';
 
@@ -37,14 +38,24 @@ function countTaken(page: string, heading: string): number {
   return Math.max(0, ...own.map(([, names]) => names.split(',').length));
 }
 
+/** Returns the number of commands that guide.test.ts runs from the beginning of a section. */
+function countWalked(page: string, heading: string): number {
+  const sections = Object.values(guideWalks).flatMap((walk) => walk.sections);
+  const [, , ...steps] = sections.find((section) => section[0] === page && section[1] === heading) ?? [];
+  return steps.length;
+}
+
 /** Returns the commands that change a shop and that no test takes, by heading. */
 function listUntaken(page: string): Record<string, string[]> {
   const untaken: Record<string, string[]> = {};
   const commands = page in wholePages ? [] : readCommands(page);
   for (const command of commands) {
     const { heading, line } = command;
-    const offered = commands.filter((one) => one.heading === heading && one.line.startsWith('npx tristate '));
-    const isTaken = offered.slice(0, countTaken(page, heading)).includes(command);
+    const ofSection = commands.filter((one) => one.heading === heading);
+    const offered = ofSection.filter((one) => one.line.startsWith('npx tristate '));
+    const isTaken =
+      offered.slice(0, countTaken(page, heading)).includes(command) ||
+      ofSection.indexOf(command) < countWalked(page, heading);
     if (changesShop(line) && !isTaken) (untaken[heading] ??= []).push(line);
   }
   return untaken;

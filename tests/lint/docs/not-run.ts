@@ -9,36 +9,19 @@ const gitPull = (test: string): string =>
   `They surround a \`git pull\`. ${test} builds the last release instead.`;
 const foreground = 'It stays in the foreground, and uses the port and the data of the checkout.';
 const lab: Entry = [1, 'No test takes it from the page yet. A lab undoes its changes to the shop.'];
-const load: Entry = [1, 'The rates on the page are examples, which need not fit the machine of a test.'];
 const ofContainers = ownSteps('tests/all/containers');
 const ofCluster = ownSteps('tests/all/cluster');
 
 /** The commands of docs/guide that change a shop, but that no test runs from the page: their number, by page and heading. */
 export const notRun: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
-  'add-a-service.md': {
-    'Add a service': [3, ownSteps('e2e/on-demand/shipping')],
-    '7. Run it, and crash it': [3, ownSteps('e2e/on-demand/shipping')],
-  },
   'compare-strategies.md': {
-    'Change the strategy yourself': [4, ownSteps('crash/traffic.ts')],
     'All six strategies with wrk and k6': [3, 'They need a cluster, with wrk and k6 beside it.'],
-  },
-  'faults.md': {
-    'Inject a fault': [1, ownSteps('e2e/faults.ts')],
-    'Faults of a process': [4, ownSteps('e2e/on-demand/disturbances')],
-    'Lose the primary, and switch back': [
-      5,
-      'The reader waits between them for states that the page only describes.',
-    ],
-    'Faults at a failpoint': [2, ownSteps('e2e/faults.ts')],
   },
   'installation.md': {
     'Install and start': [1, foreground],
     'Without root': [1, foreground],
   },
   'judge-a-release.md': {
-    'Judge a release': [1, ownSteps('bad-releases')],
-    'Roll back, and repair': [2, ownSteps('bad-releases')],
     'Limits on outages': [1, 'Its limits of time would let the speed of the machine decide a test.'],
     'On one machine': [2, ownFile],
     'In Kubernetes': [3, likeTutorial('developer')],
@@ -68,19 +51,13 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, Entry>>>> =
     netty: lab,
     rmi: lab,
   },
-  'launcher.md': { 'Change the topology': [1, ownSteps('e2e/on-demand/own-values')] },
   'machines.md': { 'Give each process a machine': [1, 'No test takes it from the page yet.'] },
   'send-load.md': {
-    'Send load': load,
-    Scenarios: [2, load[1]],
     Capacity: [1, likeTutorial('load-tester')],
-    Retries: load,
-    'Load inside a cluster': load,
+    'Load inside a cluster': [1, 'Its four pods and its rate need more than two cores.'],
   },
   'stages.md': {
-    'Grow the shop': [2, likeTutorial('architect')],
     'What each stage cures and breaks': [1, foreground],
-    Evolve: [3, ownSteps('e2e/on-demand/evolve')],
   },
   'tracing.md': { 'Trace a request': [1, "It needs Jaeger's image, for which the tests have no stand-in."] },
   'upgrading.md': {

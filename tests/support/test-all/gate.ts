@@ -4,6 +4,7 @@ import { newUnit, type Unit } from './unit.js';
 
 export const upgradeSuite = 'tests/system/e2e/on-demand/upgrade.test.ts';
 export const tutorialSuite = 'tests/system/load/on-demand/tutorials.test.ts';
+export const guideSuite = 'tests/system/load/on-demand/guide.test.ts';
 
 /** A killed shop leaves unfinished transactions, so its data has more kinds of records than the data of a stopped shop. */
 const olderFormats = `^the release (${releases.slice(0, -1).join('|')}) is replaced after kill`;
@@ -20,6 +21,7 @@ export const gate: readonly Unit[] = [
   newUnit('upgrade/last-release', 3, 'test', '-t', lastRelease, '--runTestsByPath', upgradeSuite),
   newUnit('upgrade/older-formats', 7, 'test', '-t', olderFormats, '--runTestsByPath', upgradeSuite),
   newUnit('tutorials/machine', 12, 'test', '--runTestsByPath', tutorialSuite),
+  newUnit('guide', 10, 'test', '--runTestsByPath', guideSuite),
   newUnit('compose', 4, 'test-containers'),
   // The tutorial's first command creates a cluster, and its last command deletes it, so it cannot share one.
   newUnit('tutorials/kind', 10, 'test-cluster', "^the developer's tutorial"),

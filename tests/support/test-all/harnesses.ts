@@ -3,7 +3,7 @@ import { withImports } from '#bootstrap/build/imports.mjs';
 import { listSources } from '#bootstrap/shared/folders.mjs';
 import { crashActions, provenProtocols } from '../../system/crash/cases.js';
 import { knownBugs } from '../../system/mutations/shop/known-bugs.js';
-import { tutorialSuite, upgradeSuite, upgradeTestsOfGate } from './gate.js';
+import { guideSuite, tutorialSuite, upgradeSuite, upgradeTestsOfGate } from './gate.js';
 import { newUnit, type Unit } from './unit.js';
 
 export interface Harness extends Unit {
@@ -65,7 +65,7 @@ const seededHarnesses: Harness[] = [
     withSeed: (seed) => ({ args: ['-t', runsOfSeed(seed)], env: { TRISTATE_COMBINATION_SEED: `${seed}` } }),
   },
   {
-    ...newUnit('evolve-sequences', 15, 'test', '--runTestsByPath', sequenceSuite),
+    ...newUnit('evolve-sequences', 8, 'test', '--runTestsByPath', sequenceSuite),
     code: crashCode,
     withSeed: (seed) => ({ env: { TRISTATE_SEQUENCE_SEED: `${seed}` } }),
   },
@@ -90,21 +90,21 @@ const suiteRows: Row[] = [
   ['stage-10', 12, 'stage-10/'],
   ['load/workshop', 13, 'load/on-demand/workshop'],
   ['load/other', 15, 'load/'],
-  ['integration/on-demand', 18, 'integration/.*on-demand/'],
+  ['integration/on-demand', 6, 'integration/.*on-demand/'],
   ['integration/unsampled', 3, 'integration/'],
-  ['crash/evolve-record', 10, 'crash/on-demand/evolve-record'],
-  ['crash/evolve', 24, 'crash/on-demand/evolve\\.'],
-  ['crash/databases', 16, 'crash/on-demand/(separate|lost|stopped)'],
-  ['crash/availability', 12, 'crash/on-demand/availability'],
+  ['crash/evolve-record', 8, 'crash/on-demand/evolve-record'],
+  ['crash/evolve', 14, 'crash/on-demand/evolve\\.'],
+  ['crash/databases', 11, 'crash/on-demand/(separate|lost|stopped)'],
+  ['crash/availability', 6, 'crash/on-demand/availability'],
   ['crash/invariant-gauge', 14, 'crash/on-demand/invariant-gauge'],
-  ['crash/kills', 10, 'crash/on-demand/kills'],
+  ['crash/kills', 3, 'crash/on-demand/kills'],
   ['crash/on-demand', 9, 'crash/on-demand/'],
   ['crash/unsampled', 7, 'crash/'],
   ['e2e/contracts', 14, 'e2e/on-demand/contract'],
   ['e2e/console', 11, 'e2e/on-demand/.*(console|talk)'],
   ['e2e/evolve-history', 18, 'e2e/on-demand/evolve-history'],
-  ['e2e/evolve-old-data', 15, 'e2e/on-demand/evolve-(former|deletions)'],
-  ['e2e/evolve', 15, 'e2e/on-demand/evolve'],
+  ['e2e/evolve-old-data', 9, 'e2e/on-demand/evolve-(former|deletions)'],
+  ['e2e/evolve', 10, 'e2e/on-demand/evolve'],
   ['e2e/disturbances', 15, 'e2e/on-demand/(disturbances|hostile|releases|watch)'],
   ['e2e/own-values', 6, 'e2e/on-demand/(own-values|separate|shipping|tickets|external)'],
   ['e2e/backup', 5, 'e2e/on-demand/backup'],
@@ -118,7 +118,7 @@ function isSampled(suite: string): boolean {
 }
 
 function suiteHarnesses(): Harness[] {
-  const placed = [tutorialSuite, upgradeSuite, combinationSuite, sequenceSuite];
+  const placed = [guideSuite, tutorialSuite, upgradeSuite, combinationSuite, sequenceSuite];
   const suites = listSources()
     .filter((path) => /\.(test|spec|e2e-spec)\.ts$/.test(path) && !placed.includes(path))
     .filter((path) => path.includes('/on-demand/') || isSampled(path));
@@ -189,7 +189,12 @@ function campaignUnits(): Unit[] {
 
 function mutationHarnesses(): Harness[] {
   return [...new Set(knownBugs.map(({ bug }) => bug.replace(/:.*/, '')))].map((subject) => ({
-    ...newUnit(`mutations/${subject.toLowerCase().replaceAll(' ', '-')}`, 2, 'test-mutations', `${subject}:`),
+    ...newUnit(
+      `mutations/${subject.toLowerCase().replaceAll(' ', '-')}`,
+      subject === 'answers' ? 13 : 1,
+      'test-mutations',
+      `${subject}:`,
+    ),
     code: knownBugs
       .filter(({ bug }) => bug.startsWith(`${subject}:`))
       .flatMap(({ file, suite }) => [file, suite]),
@@ -217,7 +222,7 @@ export function listHarnesses(): Harness[] {
     ),
     ...watching(
       ['package.json', 'bootstrap/', 'tests/all/package/'],
-      newUnit('installations', 12, 'test-package', '--all'),
+      newUnit('installations', 5, 'test-package', '--all'),
     ),
     ...suiteHarnesses(),
     ...watching(

@@ -118,6 +118,8 @@ describe('a running shop', () => {
 
     expect((await restore(shop, setAsideIn)).orders).toBe(2);
     const [command] = commandsOfManual('backup.md', 'On one machine');
+    // Without --state, the command would replace the data of this checkout's shop.
+    expect(command.join(' ')).toContain('--state ../second-shop');
     const places = { '../second-shop': other.stateFolder, 'shop.backup': file };
     expect((await tristate(command.map((word) => places[word] ?? word))).stdout).toContain(
       'All invariants hold',

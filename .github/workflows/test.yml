@@ -15,7 +15,8 @@ jobs:
           - { runner: ubuntu-24.04, node: latest }
           - { runner: ubuntu-24.04-arm, node: 26 }
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 90
+    # On two fast cores, .ci/run takes about 20 minutes. The estimates for .ci/run-more add up to about 45.
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         # The test of an upgrade builds the last release from its commit.
@@ -33,7 +34,8 @@ jobs:
       fail-fast: false
       matrix: { runner: [ubuntu-24.04, ubuntu-24.04-arm] }
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 150
+    # The gate's two checks on kind take 16 minutes on two fast cores. The nightly search runs the other checks.
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         # The checks of upgrades build the earlier releases from their commits.
@@ -48,8 +50,9 @@ jobs:
           version: v0.33.0
           kubectl_version: v1.37.0
           cluster_name: tristate
-          # With one node, the check that drains a node would be skipped.
           config: deploy/kind/two-workers.yaml
       - run: docker build --tag tristate:0.10.0 .
       - run: kind load docker-image tristate:0.10.0 --name tristate
-      - run: npm run test:cluster -- --context kind-tristate --disposable
+      - run: >-
+          npm run test:cluster -- --context kind-tristate --disposable
+          "^the developer's tutorial" '^persistence: emptied servers'

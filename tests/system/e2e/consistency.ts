@@ -46,7 +46,12 @@ export function describeConsistency(shop: () => TestShop): void {
       async () => (await readSource()) === 'cache' || undefined,
     );
     expect((await admin.call('DELETE', `/control/products/cache/${body.sku}`)).status).toBe(200);
-    expect(await readSource()).toMatch(/^postgres-/);
+    // A process may still serve its own copy for 100 ms. The entry would expire only after the deadline.
+    await waitUntil(
+      'a read from a server',
+      10_000,
+      async () => (await readSource())?.match(/^postgres-/)?.[0],
+    );
   });
 
   describe('consistency with a lagging replica', () => {

@@ -3,16 +3,19 @@ import TestRunner from 'jest-runner';
 
 import { newProgress } from '../../../bootstrap/shared/progress.mjs';
 import { setUp } from '../../../bootstrap/build/set-up.mjs';
-import { projects } from './projects.mjs';
+import { projects, waitingSuites } from './projects.mjs';
 
-const laneOf = ({ context }) => projects.find(({ name }) => name === context.config.displayName.name).lane;
+function laneOf({ path, context: { config } }) {
+  if (waitingSuites.some((start) => path.startsWith(`${config.rootDir}/${start}`))) return 'waiting';
+  return projects.find(({ name }) => name === config.displayName.name).lane;
+}
 
 /**
  * Keeps the suites from starving each other on two cores. Each lane runs one suite at a time, except `pair`:
  *
  * 1. `pair`: two suites that start no shop, or three in a whole `npm test`.
  * 2. `shops` beside `servers`.
- * 3. `last`: suites that have the machine to themselves.
+ * 3. `last`, whose suites need spare CPU time, beside `waiting`, whose suites use little.
  *
  * The first two steps often wait, and `background` uses the CPU meanwhile, at the lowest priority.
  */
@@ -21,7 +24,9 @@ export default class LanesRunner extends TestRunner {
     super(globalConfig, context);
     const newLane = (name) =>
       new TestRunner({ ...globalConfig, maxWorkers: name === 'pair' ? globalConfig.maxWorkers : 1 }, context);
-    this.lanes = Object.fromEntries(projects.map(({ lane }) => [lane, newLane(lane)]));
+    this.lanes = Object.fromEntries(
+      [...projects.map(({ lane }) => lane), 'waiting'].map((lane) => [lane, newLane(lane)]),
+    );
   }
 
   on(eventName, listener) {
@@ -42,7 +47,7 @@ export default class LanesRunner extends TestRunner {
     // A single suite, or --runInBand.
     if (options.serial) return super.runTests(tests, watcher, options);
     const { TRISTATE_PORTS: ports } = process.env;
-    const run = async (lane, ownPorts = ports) => {
+    const run = async (lane, ownPorts) => {
       const suites = tests.filter((test) => laneOf(test) === lane);
       if (suites.length === 0) return;
       // The workers of a lane start at once, with the environment of this moment.
@@ -56,7 +61,7 @@ export default class LanesRunner extends TestRunner {
       await Promise.all([run('shops', thirdsOf(ports, 1, 2)), run('servers', thirdsOf(ports, 2, 3))]);
     };
     await Promise.all([run('background', thirdsOf(ports, 0, 1)), runForeground()]);
-    await run('last');
+    await Promise.all([run('last', thirdsOf(ports, 0, 2)), run('waiting', thirdsOf(ports, 2, 3))]);
   }
 }
 

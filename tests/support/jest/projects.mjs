@@ -39,7 +39,7 @@ export const projects = [
     name: 'processes',
     script: 'test:system',
     lane: 'servers',
-    folders: ['tests/system/processes', 'tests/support/test-all', 'examples'],
+    folders: ['tests/system/processes', 'examples'],
   },
   {
     name: 'shops',
@@ -53,10 +53,8 @@ export const projects = [
     name: 'servers',
     script: 'test:system',
     lane: 'servers',
-    folders: ['tests/system/crash', 'tests/system/integration'],
+    folders: ['tests/system/crash', 'tests/system/integration', 'tests/system/other-machines'],
   },
-  // These suites start no shop. Their lane is the shorter of the two.
-  { name: 'other-machines', script: 'test:system', lane: 'shops', folders: ['tests/system/other-machines'] },
   {
     name: 'chart',
     script: 'test:system',
@@ -73,10 +71,11 @@ export const projects = [
       'tests/system/mutations',
       'tests/system/releases',
       'tests/system/bad-releases',
+      'tests/support/test-all',
     ],
   },
   { name: 'load', script: 'test:system', lane: 'last', folders: ['tests/system/load'] },
-  // These suites run last, with no other suite in parallel. They send twelve 2PC orders for one product at once, and on
+  // These suites run last, beside no other shop. They send twelve 2PC orders for one product at once, and on
   // a busy CPU some of these orders would miss the coordinator's vote timeout.
   {
     name: 'stage-10',
@@ -86,4 +85,14 @@ export const projects = [
     setUp: 'install-browser.js',
   },
   { name: 'lint', script: 'lint', lane: 'pair', folders: ['tests/lint/tidy', 'tests/lint/docs'] },
+];
+
+/** The beginnings of the paths of suites that mostly wait for timers. Whatever their folder, they have the lane `waiting`. */
+export const waitingSuites = [
+  'tests/system/database/migration-lock.',
+  'tests/system/integration/container-backup.',
+  'tests/system/integration/counted-lease.',
+  'tests/system/load/front-door-',
+  'tests/system/processes/hedges.',
+  'tests/system/processes/pod-tunnel.',
 ];

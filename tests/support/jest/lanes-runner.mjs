@@ -3,11 +3,12 @@ import TestRunner from 'jest-runner';
 
 import { newProgress } from '../../../bootstrap/shared/progress.mjs';
 import { setUp } from '../../../bootstrap/build/set-up.mjs';
-import { projects, waitingSuites } from './projects.mjs';
+import { movedSuites, projects } from './projects.mjs';
 
 function laneOf({ path, context: { config } }) {
-  if (waitingSuites.some((start) => path.startsWith(`${config.rootDir}/${start}`))) return 'waiting';
-  return projects.find(({ name }) => name === config.displayName.name).lane;
+  const isOwn = (start) => path.startsWith(`${config.rootDir}/tests/system/${start}`);
+  const moved = Object.keys(movedSuites).find((lane) => movedSuites[lane].some(isOwn));
+  return moved ?? projects.find(({ name }) => name === config.displayName.name).lane;
 }
 
 /**

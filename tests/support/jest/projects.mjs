@@ -87,12 +87,19 @@ export const projects = [
   { name: 'lint', script: 'lint', lane: 'pair', folders: ['tests/lint/tidy', 'tests/lint/docs'] },
 ];
 
-/** The beginnings of the paths of suites that mostly wait for timers. Whatever their folder, they have the lane `waiting`. */
-export const waitingSuites = [
-  'tests/system/database/migration-lock.',
-  'tests/system/integration/container-backup.',
-  'tests/system/integration/counted-lease.',
-  'tests/system/load/front-door-',
-  'tests/system/processes/hedges.',
-  'tests/system/processes/pod-tunnel.',
-];
+/** The suites that run in another lane than their folder's, as beginnings of paths within tests/system/. */
+export const movedSuites = {
+  // These mostly wait for timers.
+  waiting: [
+    'database/migration-lock.',
+    'integration/container-backup.',
+    'integration/counted-lease.',
+    'load/front-door-',
+    'processes/hedges.',
+    'processes/pod-tunnel.',
+  ],
+  // This needs only CPU time.
+  background: ['processes/jest-habits.'],
+  // With these, the lanes `shops` and `servers` end at about the same time.
+  servers: ['e2e/launcher.', 'e2e/stage-change.', 'e2e/topology-picture.'],
+};

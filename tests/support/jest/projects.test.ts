@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { listFiles, listSources } from '#bootstrap/shared/folders.mjs';
-import { projects, waitingSuites } from './projects.mjs';
+import { movedSuites, projects } from './projects.mjs';
 
 it('Jest finds every suite. Move any other suite beside its module, and name it *.test.ts or *.spec.ts', () => {
   const isWithin = (folders, path) => folders.some((folder) => path.startsWith(`${folder}/`));
@@ -13,7 +13,7 @@ it('Jest finds every suite. Move any other suite beside its module, and name it 
   expect(suites.filter((path) => /\.(test|spec|e2e-spec)\.ts$/.test(path) && !isFound(path))).toEqual([]);
 });
 
-it('names only waiting suites that exist', () => {
+it('moves only suites that exist', () => {
   const sources = listSources();
-  expect(waitingSuites.filter((start) => !sources.some((path) => path.startsWith(start)))).toEqual([]);
+  expect(Object.values(movedSuites).flat().filter((start) => !sources.some((path) => path.startsWith(`tests/system/${start}`)))).toEqual([]);
 });

@@ -96,7 +96,7 @@ describe("in a copy with an added service, and a failing suite as Nest's generat
     const expectRun = async (text) => {
       await waitUntil(
         'a run',
-        120_000,
+        300_000,
         () => output.match(/Ran all test suites/)?.[0],
         () => output,
       );
@@ -116,7 +116,7 @@ describe("in a copy with an added service, and a failing suite as Nest's generat
       await once(child, 'exit');
       writePoints(2);
     }
-  }, 480_000);
+  }, 1_200_000);
 
   it('jest.mock, which cannot replace an ES module, fails with the cure', () => {
     write('examples/points/mock.spec.ts', "jest.mock('./points.js'); it('passes', () => {});");

@@ -15,5 +15,7 @@ it('Jest finds every suite. Move any other suite beside its module, and name it 
 
 it('moves only suites that exist', () => {
   const sources = listSources();
-  expect(Object.values(movedSuites).flat().filter((start) => !sources.some((path) => path.startsWith(`tests/system/${start}`)))).toEqual([]);
+  const exists = (start) => sources.some((path) => path.startsWith(`tests/system/${start}`));
+  const starts = Object.values(movedSuites).flat();
+  expect(starts.filter((start) => !exists(start))).toEqual([]);
 });

@@ -3,7 +3,7 @@
 interface Step {
   readonly shows: RegExp;
   readonly exitCode?: number;
-  /** What the page tells the reader to wait for: a command that changes nothing, and its output. */
+  /** Before the step, the test repeats this read-only command until its output matches, as the page tells the reader to. */
   readonly after?: readonly [line: string, shows: RegExp];
 }
 

@@ -1,13 +1,14 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Req, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
-import { AttemptLimit } from '#service-kit/auth/attempt-limit.js';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { Problem } from '#contract/errors/problem.js';
 import { callerLeft } from '#service-kit/http/caller-left.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
+import { DeviceProofs } from '../domain/device-proofs.js';
+import { GuessLimits } from '../domain/guess-limits.js';
 import { logIn } from '../domain/log-in.js';
 import { openAccount } from '../domain/open-account.js';
 import { PostgresAccounts } from '../adapters/accounts.js';
@@ -22,24 +23,36 @@ type AccountView = z.infer<typeof accountSchema>;
 
 const firstStageWithNginx = 4;
 
+const deviceCookie = 'tristate-device';
+const deviceInCookies = new RegExp(`(?:^|; *)${deviceCookie}=([^;]+)`);
+const deviceLifetimeSeconds = 365 * 24 * 60 * 60;
+
 @Controller('api')
 export class AccountsController {
-  private readonly limit = new AttemptLimit();
+  private readonly limit = new GuessLimits();
+  private readonly devices: DeviceProofs;
 
   constructor(
     private readonly accounts: PostgresAccounts,
     private readonly tokens: Tokens,
     private readonly config: ProcessConfig,
-  ) {}
+  ) {
+    const { tokenKey } = config.secrets;
+    if (tokenKey === undefined) throw new Error('The account service needs the secret token-key');
+    this.devices = new DeviceProofs(tokenKey);
+  }
 
   @Post('accounts')
   async open(
     @Body({ schema: newAccountSchema }) body: z.infer<typeof newAccountSchema>,
+    @Req() http: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<AccountView> {
     const opened = await openAccount(this.accounts, body, this.config.passwordCost, callerLeft(reply));
     if (opened.result === 'owner-taken')
       throw new Problem('owner-taken', `An account with the owner ${body.owner} exists`);
+    this.limit.noteSuccess({ owner: body.owner, address: this.addressOf(http) });
+    this.markDevice(reply, body.owner);
     void reply.header('Location', `/api/accounts/${opened.account.id}`);
     return opened.account;
   }
@@ -52,11 +65,12 @@ export class AccountsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<{ token: string }> {
     const { accounts, limit, config } = this;
-    const request = { ...body, address: this.addressOf(http) };
+    const request = { ...body, address: this.addressOf(http), device: this.deviceOf(http, body.owner) };
     const answer = await logIn({ accounts, limit }, request, config.passwordCost, callerLeft(reply));
     if (answer.result === 'wrong-credentials') throw new Problem('wrong-credentials');
     if (answer.result === 'too-many-log-ins')
       throw new Problem('too-many-log-ins', undefined, { retryAfterMs: answer.retryAfterMs });
+    this.markDevice(reply, body.owner);
     return { token: this.tokens.issue(answer.principal) };
   }
 
@@ -71,6 +85,17 @@ export class AccountsController {
     if (account.id !== user.accountId)
       throw new Problem('forbidden', 'This account belongs to another customer');
     return { id: account.id, owner: account.owner, balanceMinor: account.balanceMinor };
+  }
+
+  private markDevice(reply: FastifyReply, owner: string): void {
+    const attributes = `Path=/api/tokens; Max-Age=${deviceLifetimeSeconds}; HttpOnly; SameSite=Strict`;
+    void reply.header('Set-Cookie', `${deviceCookie}=${this.devices.issue(owner)}; ${attributes}`);
+  }
+
+  /** Returns the client's device cookie if it was issued for `owner`. */
+  private deviceOf({ headers }: FastifyRequest, owner: string): string | undefined {
+    const proof = deviceInCookies.exec(headers.cookie ?? '')?.[1];
+    return proof !== undefined && this.devices.isValid(owner, proof) ? proof : undefined;
   }
 
   /** nginx names the client as the last address of X-Forwarded-For. Without nginx, the client could invent that header. */

@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
-import { AttemptLimit } from '#service-kit/auth/attempt-limit.js';
 import { hashPassword } from '#service-kit/auth/passwords.js';
+import { DeviceProofs } from './device-proofs.js';
+import { GuessLimits } from './guess-limits.js';
 import { logIn } from './log-in.js';
 
 const passwordHash = await hashPassword('right', 'low');
@@ -10,9 +11,9 @@ function newLogInForTest() {
   const accounts = {
     byOwner: async (owner) => (owner === 'nobody' ? undefined : { id: owner, owner, passwordHash }),
   };
-  const parts = { accounts, limit: new AttemptLimit(() => clock.nowMs) };
-  const attempt = (owner, password, address = '10.0.0.1') =>
-    logIn(parts, { owner, password, address }, 'low');
+  const parts = { accounts, limit: new GuessLimits(() => clock.nowMs) };
+  const attempt = (owner, password, address = '10.0.0.1', device?: string) =>
+    logIn(parts, { owner, password, address, device }, 'low');
   const fail = async (owner, count) => {
     const results = [];
     for (let index = 0; index < count; index += 1) results.push((await attempt(owner, 'wrong')).result);
@@ -54,4 +55,30 @@ it('answers no more guesses if they arrive together, and does not count right pa
   expect((await together('alice', 'wrong')).filter((result) => result === 'wrong-credentials')).toHaveLength(
     1,
   );
+});
+
+it('checks twelve guesses from changing addresses, and still admits a known address and a known device', async () => {
+  const { attempt } = newLogInForTest();
+  await attempt('alice', 'right', '10.9.9.9');
+  const results = [];
+  for (let index = 0; index < 30; index += 1)
+    results.push((await attempt('alice', 'wrong', `10.1.0.${index}`)).result);
+  expect(results.filter((result) => result === 'wrong-credentials')).toHaveLength(12);
+  expect((await attempt('alice', 'right', '10.9.9.9')).result).toBe('logged-in');
+  expect((await attempt('alice', 'right', '10.1.0.1', 'a device')).result).toBe('logged-in');
+});
+
+it('admits a known device although a stranger claims the address of the customer', async () => {
+  const { attempt, fail } = newLogInForTest();
+  await attempt('alice', 'right');
+  await fail('alice', 10);
+  expect((await attempt('alice', 'right', '10.0.0.1', 'a device')).result).toBe('logged-in');
+});
+
+it('accepts the proof of a device at each instance, but only for its owner', () => {
+  const proof = new DeviceProofs('key').issue('alice');
+  expect(new DeviceProofs('key').isValid('alice', proof)).toBe(true);
+  expect(new DeviceProofs('key').isValid('bob', proof)).toBe(false);
+  expect(new DeviceProofs('key').isValid('alice', `${proof}.1`)).toBe(false);
+  expect(new DeviceProofs('other key').isValid('alice', proof)).toBe(false);
 });

@@ -1,0 +1,25 @@
+import { createHmac, randomBytes } from 'node:crypto';
+import { secretsEqual } from '#service-kit/auth/secrets.js';
+
+/**
+ * Proofs that a client has once known an owner's password (OWASP, "Slow Down Online Guessing Attacks with Device
+ * Cookies"). A proof grants no access. It is signed, so each instance recognizes it without storing anything.
+ */
+export class DeviceProofs {
+  constructor(private readonly key: string) {}
+
+  issue(owner: string): string {
+    return this.proofOf(owner, randomBytes(16).toString('base64url'));
+  }
+
+  isValid(owner: string, proof: string): boolean {
+    const [nonce = ''] = proof.split('.');
+    return secretsEqual(proof, this.proofOf(owner, nonce));
+  }
+
+  /** The signed text is no valid start of a JWT, so the key of the tokens can sign both. */
+  private proofOf(owner: string, nonce: string): string {
+    const text = JSON.stringify(['device', owner, nonce]);
+    return `${nonce}.${createHmac('sha256', this.key).update(text).digest('base64url')}`;
+  }
+}

@@ -2,6 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Admission, RequestKind } from '../overload/admission.js';
 import type { Ticket } from '../overload/request-queue.js';
 import type { Metrics } from '../metrics/metrics.js';
+import { awaitBody } from './await-body.js';
 import { sendProblem } from './problem-filter.js';
 import type { EndEvent } from './streams.js';
 
@@ -15,7 +16,7 @@ declare module 'fastify' {
 /** Route that may serve stale data. Its handler rejects an overdue request if there is none. */
 const degradable = '/api/products/:sku';
 
-/** Calls `start` when it is the request's turn, or else rejects the request before its body is read. */
+/** Calls `start` when it is the request's turn, or else rejects the request before its body is parsed. */
 export function admitRequest(
   request: FastifyRequest,
   reply: FastifyReply,
@@ -31,8 +32,13 @@ export function admitRequest(
     metrics.problems.inc({ code: problem.code });
     sendProblem(reply, problem);
   };
-  request.ticket = admission.enter(kind, { mayBeStale: route === degradable, start, reject });
-  reply.raw.once(endEvent, () => admission.release(kind, request.ticket));
+  const enter = (): void => {
+    request.ticket = admission.enter(kind, { mayBeStale: route === degradable, start, reject });
+    reply.raw.once(endEvent, () => admission.release(kind, request.ticket));
+  };
+  // A client that stalls in its body must not hold a place. A read does not wait for its body.
+  if (kind === 'order') awaitBody(request.raw, enter);
+  else enter();
 }
 
 function kindOf(method: string, route: string): RequestKind | undefined {

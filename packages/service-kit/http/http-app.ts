@@ -20,6 +20,9 @@ import { withoutPromise } from './write-guard.js';
  */
 const keepAliveMs = 75_000;
 
+/** Time in which a request must arrive with its body. Node.js allows the same time for the headers alone. */
+const arrivalTimeoutMs = 60_000;
+
 interface HttpAppParts extends RequestLifeParts {
   readonly logger: Logger;
 }
@@ -51,6 +54,7 @@ export async function createHttpApp(
     // nginx names the client as the last address of X-Forwarded-For.
     trustProxy: isAdded && ((_address: string, hop: number) => hop === 0),
     keepAliveTimeout: keepAliveMs,
+    requestTimeout: arrivalTimeoutMs,
     forceCloseConnections: 'idle',
     routerOptions: { maxParamLength: 200 },
     // Fastify handles these errors before any route or filter of Nest.
@@ -91,10 +95,11 @@ function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void
     socket.destroy();
     return;
   }
-  const body = JSON.stringify(new Problem('bad-request').toDetails());
+  const isLate = error.code === 'ERR_HTTP_REQUEST_TIMEOUT';
+  const body = JSON.stringify(new Problem(isLate ? 'request-timeout' : 'bad-request').toDetails());
   socket.end(
     [
-      'HTTP/1.1 400 Bad Request',
+      isLate ? 'HTTP/1.1 408 Request Timeout' : 'HTTP/1.1 400 Bad Request',
       'Content-Type: application/problem+json; charset=utf-8',
       `Content-Length: ${Buffer.byteLength(body)}`,
       'Connection: close',
@@ -102,4 +107,6 @@ function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void
       body,
     ].join('\r\n'),
   );
+  // A stalled client would never close its side.
+  if (isLate) socket.destroySoon();
 }

@@ -177,9 +177,9 @@ postgres:
     # {orders: {host: orders.example, readHost: orders-read.example}}. The ports are those above, unless the entry has
     # `port` or `readPort`. The other databases are at `host`.
     databases: {}
-    # Encryption: disable, require, verify-ca or verify-full, as in libpq. `caSecret` is a Secret with the
+    # Encryption: disable, prefer, require, verify-ca or verify-full, as in libpq. `caSecret` is a Secret with the
     # certificate of your own certificate authority.
-    tls: { mode: disable, caSecret: '', caKey: ca.crt }
+    tls: { mode: prefer, caSecret: '', caKey: ca.crt }
     # Secret with the password of each role, for example {orders: {secret: db-orders, key: password}}. The other
     # roles use secrets.existingDatabase.
     credentials: {}

@@ -124,10 +124,10 @@ addresses of all instances, and stays the same when their number changes.
 {{- join ";" $upstreams -}}
 {{- end -}}
 
-{{/* Parameters of a connection string for postgres.external.tls: ?sslmode=verify-full&sslrootcert=FILE */}}
+{{/* Parameters of a connection string for postgres.external.tls: ?sslmode=verify-full&sslrootcert=FILE. A string without them means prefer. */}}
 {{- define "tristate.databaseTls" -}}
 {{- $tls := .Values.postgres.external.tls -}}
-{{- if and (not .Values.postgres.enabled) (ne $tls.mode "disable") -}}
+{{- if and (not .Values.postgres.enabled) (ne $tls.mode "prefer") -}}
 ?sslmode={{ $tls.mode }}
 {{- if $tls.caSecret -}}
 &sslrootcert=/run/tristate/database-ca/{{ .Values.postgres.external.tls.caKey }}

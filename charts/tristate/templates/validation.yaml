@@ -87,7 +87,7 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- if and .Values.postgres.external.tls.caSecret (has .Values.postgres.external.tls.mode (list "disable" "require")) -}}
+{{- if and .Values.postgres.external.tls.caSecret (has .Values.postgres.external.tls.mode (list "disable" "prefer" "require")) -}}
 {{- fail (printf "postgres.external.tls.caSecret is set, but the mode %s does not check the server: set postgres.external.tls.mode to verify-full" .Values.postgres.external.tls.mode) -}}
 {{- end -}}
 {{- if or (gt (int .Values.postgres.replicas) 0) (gt (int (index $services "database-failover").replicas) 0) -}}

@@ -1,5 +1,6 @@
 /** Creates every PostgreSQL connection of the product, so that none lacks the settings of session-settings.ts. */
 import pg from 'pg';
+import { continueWithoutTlsIfRefused } from './prefer-tls.js';
 import {
   corrections,
   startupOptions,
@@ -18,6 +19,8 @@ export interface SessionConfig extends Omit<pg.ClientConfig, 'options' | 'connec
    * inherited `synchronous_commit` and `default_transaction_read_only`, because it must report their real values.
    */
   readonly isObserver?: boolean | undefined;
+  /** Default: false. If true, the session is encrypted if the server offers TLS. The certificate is not checked. */
+  readonly prefersTls?: boolean | undefined;
 }
 
 const readInherited = `SELECT name, setting, source FROM pg_catalog.pg_settings WHERE name = ANY ($1) AND source <> 'client'`;
@@ -25,13 +28,17 @@ const applyCorrections = 'SELECT pg_catalog.set_config(key, value, false) FROM p
 
 /** A client whose `connect` resolves when the session has all its settings. */
 class SessionClient extends pg.Client {
-  private readonly setUp: Pick<SessionConfig, 'server' | 'isObserver' | 'connectionTimeoutMillis'>;
+  private readonly setUp: Pick<
+    SessionConfig,
+    'server' | 'isObserver' | 'prefersTls' | 'connectionTimeoutMillis'
+  >;
 
   constructor(config: SessionConfig = {}) {
+    const { server, isObserver, prefersTls, connectionTimeoutMillis } = config;
+    const ssl = prefersTls === true ? { rejectUnauthorized: false } : config.ssl;
     // pg-pool hides the password from enumeration, so a spread alone would lose it.
-    super({ ...config, password: config.password, options: startupOptions(config.settings) });
-    const { server, isObserver, connectionTimeoutMillis } = config;
-    this.setUp = { server, isObserver, connectionTimeoutMillis };
+    super({ ...config, ssl, password: config.password, options: startupOptions(config.settings) });
+    this.setUp = { server, isObserver, prefersTls, connectionTimeoutMillis };
     // An `error` event without a listener would crash the process. Ignoring the event is safe, because a broken
     // connection also rejects the queries.
     this.on('error', () => undefined);
@@ -41,6 +48,7 @@ class SessionClient extends pg.Client {
   override connect(callback: (error: Error) => void): void;
   override connect(callback?: (error: Error) => void): Promise<pg.Client> | void {
     const connected = super.connect().then(() => this.correctInTime());
+    if (this.setUp.prefersTls === true) continueWithoutTlsIfRefused(this.connection);
     if (callback === undefined) return connected;
     // pg-pool passes a callback.
     connected.then(() => (callback as () => void)(), callback);

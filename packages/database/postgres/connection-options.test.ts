@@ -16,6 +16,7 @@ describe('the options of a connection', () => {
       database: 'shop',
       password: 'p/w',
       ssl: false,
+      prefersTls: true,
     });
   });
 

@@ -4,7 +4,7 @@ import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type pg from 'pg';
 import type { DatabaseMember } from '../config.js';
 
-export const sslModes = ['disable', 'require', 'verify-ca', 'verify-full'] as const;
+export const sslModes = ['disable', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 
 /** Parameters of a connection string, beside its host, port, role and database. */
 export const parameters = {
@@ -15,7 +15,10 @@ export const parameters = {
   sslRootCertificate: 'sslrootcert',
 } as const;
 
-type Options = Pick<pg.ClientConfig, 'host' | 'port' | 'user' | 'database' | 'password' | 'ssl'>;
+type Options = Pick<pg.ClientConfig, 'host' | 'port' | 'user' | 'database' | 'password' | 'ssl'> & {
+  /** For `prefer`, which pg lacks. The clients of connect.ts follow it, and a plain client of pg ignores it. */
+  readonly prefersTls: boolean;
+};
 
 /**
  * Options of a new connection. The files of the password and the certificate are read for each connection, so that
@@ -24,13 +27,15 @@ type Options = Pick<pg.ClientConfig, 'host' | 'port' | 'user' | 'database' | 'pa
 export function connectionOptions(connectionString: string): Options {
   const url = new URL(connectionString);
   const file = url.searchParams.get(parameters.passwordFile);
+  const mode = url.searchParams.get(parameters.sslMode) ?? 'prefer';
   return {
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port: Number(url.port === '' ? 5432 : url.port),
     user: decodeURIComponent(url.username),
     database: decodeURIComponent(url.pathname.slice(1)),
     password: file === null ? decodeURIComponent(url.password) : () => readPassword(file),
-    ssl: tlsOptions(url.searchParams),
+    ssl: tlsOptions(mode, url.searchParams),
+    prefersTls: mode === 'prefer',
   };
 }
 
@@ -51,9 +56,8 @@ async function readPassword(file: string): Promise<string> {
   return (await readFile(file, 'utf8')).trim();
 }
 
-function tlsOptions(search: URLSearchParams): false | TlsOptions {
-  const mode = search.get(parameters.sslMode) ?? 'disable';
-  if (mode === 'disable') return false;
+function tlsOptions(mode: string, search: URLSearchParams): false | TlsOptions {
+  if (mode === 'disable' || mode === 'prefer') return false;
   const file = search.get(parameters.sslRootCertificate);
   return {
     // pg reads this property when it opens a connection.

@@ -166,7 +166,7 @@ describe('the configuration of a process', () => {
   });
 
   it.each([
-    ['sslmode=perhaps', 'must be one of disable, require, verify-ca, verify-full'],
+    ['sslmode=perhaps', 'must be one of disable, prefer, require, verify-ca, verify-full'],
     ['sslmode=verify-full&sslrootcert=/no/such/file', '/no/such/file'],
   ])('is rejected if the database cannot be reached with %s', (parameters, complaint) => {
     const url = `postgres://orders@127.0.0.1:5432/orders?${parameters}`;

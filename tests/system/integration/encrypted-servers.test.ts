@@ -94,8 +94,13 @@ describe('a PostgreSQL server that requires encryption', () => {
       });
     }));
 
-  it('tells a client without encryption what to change', () =>
+  it('is used with encryption if no mode is given', () =>
     used({}, async (database) => {
+      expect(await database.run(isEncrypted, [])).toEqual([{ ssl: true }]);
+    }));
+
+  it('tells a client without encryption what to change', () =>
+    used({ sslmode: 'disable' }, async (database) => {
       await expect(database.ping()).rejects.toThrow('accepts encrypted connections only');
     }));
 

@@ -48,7 +48,7 @@ test.each([
   const { values, notices } = await choose([ownServer]);
   const environment = { TRISTATE_DATABASE_URL: `postgres://${name}@127.0.0.1:1/${name}` };
   expect(new ExternalServers(values, passwords).redirect({ environment }).environment).toEqual({
-    TRISTATE_DATABASE_URL: `postgres://${name}@${address}/${name}?sslmode=disable`,
+    TRISTATE_DATABASE_URL: `postgres://${name}@${address}/${name}?sslmode=prefer`,
     TRISTATE_DATABASE_PASSWORD_FILE: resolve('passwords', name),
     TRISTATE_DATABASE_READ_ADDRESS: reads,
     TRISTATE_DATABASE_CLUSTER: name,
@@ -71,10 +71,10 @@ test('a process with several databases gets the servers of each, in place of the
   expect(JSON.parse(redirected.TRISTATE_DATABASE_SERVERS)).toEqual({
     orders_1: {
       cluster: 'orders-1',
-      url: 'postgres://orders_1@haproxy.example:5000/orders_1?sslmode=disable',
+      url: 'postgres://orders_1@haproxy.example:5000/orders_1?sslmode=prefer',
       readAddress: 'haproxy.example:5001',
     },
-    orders_2: { cluster: 'orders-2', url: 'postgres://orders_2@two.example:6432/orders_2?sslmode=disable' },
+    orders_2: { cluster: 'orders-2', url: 'postgres://orders_2@two.example:6432/orders_2?sslmode=prefer' },
   });
 });
 

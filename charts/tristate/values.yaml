@@ -368,7 +368,8 @@ resources:
     limits: { memory: 128Mi }
   nginx:
     requests: { cpu: 15m, memory: 24Mi }
-    limits: { memory: 128Mi }
+    # Each of 8,192 connections can stall with a body of 64 KiB.
+    limits: { memory: 768Mi }
   frontDoor:
     requests: { cpu: 15m, memory: 64Mi }
     limits: { memory: 256Mi }

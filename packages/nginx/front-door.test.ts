@@ -51,7 +51,7 @@ describe('the front door', () => {
     });
     const targets = [...rendered.matchAll(/proxy_pass (\S+);/g)].map(([, target]) => target);
     expect(targets.length).toBeGreaterThan(0);
-    expect(new Set(targets)).toEqual(new Set(['http://monolith']));
+    expect(new Set(targets)).toEqual(new Set(['http://monolith', 'http://read_body']));
   });
 
   test('retries a read of products on another instance within 6 s', () => {

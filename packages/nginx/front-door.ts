@@ -15,6 +15,7 @@ import {
   handOnWritesLines,
   writeLocations,
 } from './added-services.js';
+import { afterBodyLocation, awaitBodyLines, bodyServerLines } from './bodies.js';
 import { canaryLines, drawnUpstream, separateCanaries } from './canaries.js';
 import {
   fallbackErrorPageLines,
@@ -32,10 +33,11 @@ import {
 } from './limits.js';
 import { frontDoorProblems, problemBody } from './problems.js';
 import { isInMonolith, isLimited, limitedServices, routesOf, type Route } from './routes.js';
+import { clientLines, type ClientOptions } from './clients.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
 import { traceIdInParent } from '#service-kit/logging/correlation.js';
 
-export interface FrontDoor {
+export interface FrontDoor extends ClientOptions {
   /** HOST:PORT, or a port alone. */
   readonly listen: string;
   readonly workers: number;
@@ -107,6 +109,7 @@ export function renderFrontDoor(given: FrontDoor): string {
     ...processLines(door),
     'http {',
     ...indent([
+      ...clientLines(door),
       ...httpLines(),
       ...failedRequestLines(door),
       ...limitZoneLines(door),
@@ -165,12 +168,8 @@ function processLines(door: FrontDoor): string[] {
 
 function httpLines(): string[] {
   return [
-    'access_log off;',
     'server_tokens off;',
     'default_type application/octet-stream;',
-    'tcp_nodelay on;',
-    'keepalive_timeout 75s;',
-    'keepalive_requests 100000;',
     '',
     '# A body has at most 64 KiB and a response at most 256 KiB: both stay in memory.',
     `client_max_body_size ${bodyLimitBytes};`,
@@ -208,6 +207,7 @@ function serverLines(door: SplitDoor): string[] {
       ...realAddressLines(door),
       ...closingLines(door),
       ...pressureLines(door),
+      ...(door.limits?.enabled === true ? bodyServerLines : []),
       ...(addedOf(door).length > 0 ? addedServerLines : []),
       ...proxyLines(),
       '',
@@ -236,7 +236,7 @@ function serverLines(door: SplitDoor): string[] {
         door.consoleUrl === undefined ? `return 200 '${startPage}';` : `return 302 ${door.consoleUrl};`,
       ]),
       ...routesOf(door.services).flatMap((route) => locationLines(door, route)),
-      ...limitedServices(door.services).flatMap((service) => overloadedLocationLines(door, service)),
+      ...limitedServices(door.services).flatMap((service) => limitedLocationLines(door, service)),
       ...fallbackLocationLines(door),
       ...addedOf(door).flatMap((service) => writeLocationLines(door, service)),
       'location / {',
@@ -306,6 +306,7 @@ function locationLines(door: SplitDoor, route: Route): string[] {
     ...proxiedLines(door, service, upstream),
     ...(hasFallback(door, upstream) ? [`set $fallback @${fallbackOf(service)};`] : []),
     ...(isBuiltIn(service) ? [] : handOnWritesLines(service)),
+    ...(isLimited(route) && door.limits?.enabled === true ? awaitBodyLines(service) : []),
     ...(isLimited(route) ? limitLines(door, service, upstream) : []),
   ]);
 }
@@ -330,13 +331,15 @@ function writeLocationLines(door: SplitDoor, service: string): string[] {
   ).flatMap(([head, lines]) => block(head, lines));
 }
 
-function overloadedLocationLines(door: SplitDoor, service: string): string[] {
+function limitedLocationLines(door: SplitDoor, service: string): string[] {
   const upstream = upstreamOf(service, door.upstreams);
-  if (!door.upstreams.has(upstream) || !looksForPressure(door)) return [];
-  return block(`location @${service}_overloaded`, [
-    ...proxiedLines(door, service, upstream),
-    ...limitLinesUnderPressure(door, service, upstream),
-  ]);
+  if (!door.upstreams.has(upstream) || door.limits?.enabled !== true) return [];
+  const proxied = proxiedLines(door, service, upstream);
+  const overloaded = [...proxied, ...limitLinesUnderPressure(door, service, upstream)];
+  return [
+    ...block(`location ${afterBodyLocation(service)}`, [...proxied, ...limitLines(door, service, upstream)]),
+    ...(looksForPressure(door) ? block(`location @${service}_overloaded`, overloaded) : []),
+  ];
 }
 
 function proxiedLines(

@@ -2,6 +2,7 @@ import { isServiceOverloaded } from '#service-kit/overload/overload-state.js';
 import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import { bodyMapLines } from './bodies.js';
 import { isInMonolith, limitedServices } from './routes.js';
 import { internalStatus } from './internal-statuses.js';
 import type { UpstreamServer } from './upstream.js';
@@ -61,6 +62,7 @@ export function limitZoneLines(door: Limited): string[] {
     'limit_conn_status 503;',
     'limit_conn_log_level info;',
     '',
+    ...bodyMapLines,
   ];
 }
 

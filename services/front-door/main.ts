@@ -28,6 +28,8 @@ async function follow(config: FrontDoorConfig): Promise<void> {
   const names = new Names();
   const planned: FrontDoor = {
     ...config,
+    // Compose and the chart run nginx 1.30.
+    hasKeepAliveMinimum: true,
     upstreams: new Map(
       [...config.upstreams].map(([service, addresses]) => [
         service,

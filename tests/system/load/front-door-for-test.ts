@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findServer } from '#launcher/system/find-server.js';
-import { errorLogArguments } from '#launcher/servers/nginx.js';
+import { errorLogArguments, hasKeepAliveMinimum } from '#launcher/servers/nginx.js';
 import { findFreePorts } from '#launcher/system/ports.js';
 import { listProcesses } from '#launcher/system/process-table.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
@@ -44,11 +44,13 @@ export class FrontDoorForTest {
   areBroken = false;
   /** Returns true for a request that the instance accepts and never answers. */
   ignores: (address: string, request: IncomingMessage) => boolean = () => false;
+  /** What nginx has written to its log. */
+  log = '';
   /** For the next configuration. */
   trustedProxies: readonly string[] = [];
 
   private constructor(
-    private readonly port: number,
+    readonly port: number,
     private readonly folder: string,
     private readonly copies: readonly { readonly address: string; readonly server: Server }[],
     private readonly limits: OverloadConfig | undefined,
@@ -76,7 +78,8 @@ export class FrontDoorForTest {
     door.write('round-robin', door.servers());
     const command = findServer('nginx');
     const args = [...errorLogArguments(findServer('nginx')), '-p', `${folder}/`, '-c', 'nginx.conf'];
-    door.nginx = spawn(command, args, { stdio: 'ignore' });
+    door.nginx = spawn(command, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    door.nginx.stderr?.on('data', (chunk) => (door.log += String(chunk)));
     await door.until(() => door.strategy().then((strategy) => strategy === 'round-robin'));
     return door;
   }
@@ -201,12 +204,14 @@ export class FrontDoorForTest {
     const text = renderFrontDoor({
       listen: `127.0.0.1:${this.port}`,
       workers: 1,
+      hasKeepAliveMinimum: hasKeepAliveMinimum(findServer('nginx')),
       upstreamKeepAlive: 16,
       trustedProxies: this.trustedProxies,
       orderDeadlineMs: 2_000,
       strategy,
       upstreams: new Map([
         ['inventory', servers],
+        ['order', servers],
         // Only a control plane reports overloaded instances. These tests do not need it.
         ...(this.limits === undefined ? [] : ([['control-plane', servers]] as const)),
       ]),

@@ -15,9 +15,10 @@ import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { DataFolders } from '../state/data-folder.js';
 import type { FrontDoorDrains } from './front-door-drains.js';
 import { watchFrontDoor, type FrontDoorWatch } from './front-door-watch.js';
-import { nginxOf, planNginx } from './nginx.js';
+import { hasKeepAliveMinimum, nginxOf, planNginx } from './nginx.js';
 import type { PlannedStage } from '../plan/plan.js';
 import type { ProcessPlan, ProcessSupervisor } from '../supervisor/process-supervisor.js';
+import { findServer } from '../system/find-server.js';
 import { isAlive, listProcesses, type ProcessId } from '../system/process-table.js';
 import { answersWith } from '../system/readiness.js';
 import type { StateFolder } from '../state/state-folder.js';
@@ -146,6 +147,7 @@ export class LocalFrontDoor {
       ...frontDoorOf(values),
       consoleUrl,
       upstreams,
+      hasKeepAliveMinimum: hasKeepAliveMinimum(findServer('nginx')),
       revision: ++this.revision,
     };
   }

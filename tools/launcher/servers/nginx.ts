@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { chownSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -36,6 +36,13 @@ export function planNginx({ dataFolder, user }: DataFolders, port: number, door:
     startAttempts: 3,
     isReady: () => answersOk(port, '/healthz'),
   };
+}
+
+/** True if this nginx knows `keepalive_min_timeout`, which came with 1.27.4. */
+export function hasKeepAliveMinimum(command: string): boolean {
+  const { stderr } = spawnSync(command, ['-v'], { encoding: 'utf8' });
+  const [, version = '0'] = /\bnginx\/([\d.]+)/.exec(stderr) ?? [];
+  return version.localeCompare('1.27.4', 'en', { numeric: true }) >= 0;
 }
 
 const testTimeoutMs = 5_000;

@@ -1,0 +1,84 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { hasKeepAliveMinimum } from '#launcher/servers/nginx.js';
+import { findServer } from '#launcher/system/find-server.js';
+import { FrontDoorForTest } from './front-door-for-test.js';
+
+const stalledCount = 5_000;
+const order = 'POST /api/orders HTTP/1.1\r\nHost: shop\r\n';
+const page = 'GET /api/products/a HTTP/1.1\r\nHost: shop\r\n';
+
+let door: FrontDoorForTest;
+const sockets: Socket[] = [];
+
+beforeEach(async () => {
+  door = await FrontDoorForTest.start(2, { enabled: true, ordersInFlight: 72, readsInFlight: 96 });
+});
+
+afterEach(async () => {
+  for (const socket of sockets.splice(0)) socket.destroy();
+  await door.close();
+});
+
+async function send(text: string): Promise<Socket> {
+  const socket = connect(door.port, '127.0.0.1').on('error', () => undefined);
+  sockets.push(socket);
+  await once(socket, 'connect');
+  socket.write(text);
+  return socket;
+}
+
+it.each([
+  ['their headers', order],
+  ['the body of an order', `${order}Content-Length: 100\r\n\r\n{`],
+  ['a chunked body', `${order}Transfer-Encoding: chunked\r\n\r\n5\r\n{`],
+  ['a body that they announce with Expect', `${order}Content-Length: 100\r\nExpect: 100-continue\r\n\r\n`],
+  ['the body of a GET', `${page}Content-Length: 100\r\n\r\n{`],
+  ['reading a response', `${page}\r\n`],
+])('serves orders and pages while 5,000 clients stall in %s', async (_, text) => {
+  for (let count = 0; count < stalledCount; count += 1) await send(text);
+  // Complete requests may still be in flight.
+  await door.until(async () => (await door.ask()) !== '503');
+  const served = [
+    ...(await door.spread(50, () => ({ path: '/api/orders', body: '{}' }))),
+    ...(await door.spread(50)),
+  ];
+  expect(served.reduce((sum, count) => sum + count)).toBe(100);
+});
+
+it('still rejects the complete orders above the limit', async () => {
+  const limit = 2 * 2 * 72;
+  const release = door.hold();
+  const held = Array.from({ length: limit }, () => door.ask({ path: '/api/orders', body: '{}' }));
+  await door.until(() => door.asked === limit);
+  expect(await door.ask({ path: '/api/orders', body: '{}' })).toBe('503');
+  release();
+  expect(await Promise.all(held)).not.toContain('503');
+});
+
+it('rejects a chunked body that is too large with a problem document', async () => {
+  const socket = await send(`${order}Transfer-Encoding: chunked\r\n\r\n20000\r\n${'x'.repeat(0x20000)}`);
+  expect(String(await once(socket, 'data'))).toContain('body-too-large');
+});
+
+it('writes no line for a failed request', async () => {
+  door.kill(0);
+  door.kill(1);
+  const before = door.log;
+  for (let count = 0; count < 20; count += 1) expect(await door.ask()).toBe('502');
+  expect(door.log).toBe(before);
+});
+
+(hasKeepAliveMinimum(findServer('nginx')) ? it : it.skip)(
+  'answers the next request of a connection after a reload, and then closes it',
+  async () => {
+    const healthz = 'GET /healthz HTTP/1.1\r\nHost: shop\r\n\r\n';
+    const socket = await send(healthz);
+    await once(socket, 'data');
+    const closed = once(socket, 'close');
+    await door.use('least-conn');
+    socket.write(healthz);
+    expect(String(await Promise.race([once(socket, 'data'), closed]))).toMatch(/200 OK[^]*Connection: close/);
+  },
+);

@@ -95,11 +95,10 @@ function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void
     socket.destroy();
     return;
   }
-  const isLate = error.code === 'ERR_HTTP_REQUEST_TIMEOUT';
-  const body = JSON.stringify(new Problem(isLate ? 'request-timeout' : 'bad-request').toDetails());
+  const body = JSON.stringify(new Problem('bad-request').toDetails());
   socket.end(
     [
-      isLate ? 'HTTP/1.1 408 Request Timeout' : 'HTTP/1.1 400 Bad Request',
+      'HTTP/1.1 400 Bad Request',
       'Content-Type: application/problem+json; charset=utf-8',
       `Content-Length: ${Buffer.byteLength(body)}`,
       'Connection: close',
@@ -108,5 +107,5 @@ function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void
     ].join('\r\n'),
   );
   // A stalled client would never close its side.
-  if (isLate) socket.destroySoon();
+  if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') socket.destroySoon();
 }

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { hasKeepAliveMinimum } from '#launcher/servers/nginx.js';
 import { findServer } from '#launcher/system/find-server.js';
 import { FrontDoorForTest } from './front-door-for-test.js';
@@ -70,9 +70,8 @@ it('writes no line for a failed request', async () => {
   expect(door.log).toBe(before);
 });
 
-(hasKeepAliveMinimum(findServer('nginx')) ? it : it.skip)(
-  'answers the next request of a connection after a reload, and then closes it',
-  async () => {
+(hasKeepAliveMinimum(findServer('nginx')) ? describe : describe.skip)('from nginx 1.27.4 on', () => {
+  it('answers the next request of a connection after a reload, and then closes it', async () => {
     const healthz = 'GET /healthz HTTP/1.1\r\nHost: shop\r\n\r\n';
     const socket = await send(healthz);
     await once(socket, 'data');
@@ -80,5 +79,5 @@ it('writes no line for a failed request', async () => {
     await door.use('least-conn');
     socket.write(healthz);
     expect(String(await Promise.race([once(socket, 'data'), closed]))).toMatch(/200 OK[^]*Connection: close/);
-  },
-);
+  });
+});

@@ -14,7 +14,11 @@ const rejection = (state: string, text = 'rejected') => message('E', `SFATAL\0C$
 describe('a connection watch', () => {
   const server = createServer((socket) => {
     socket.on('error', () => undefined);
-    socket.once('data', () => (reply === undefined ? server.emit('held', socket) : socket.write(reply)));
+    // The client first asks for TLS, which this server does not offer.
+    socket.once('data', () => {
+      socket.write('N');
+      socket.once('data', () => (reply === undefined ? server.emit('held', socket) : socket.write(reply)));
+    });
   });
   /** The fake server's reply to a login. If undefined, the server never replies. */
   let reply: Buffer | undefined;

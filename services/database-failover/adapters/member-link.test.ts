@@ -65,7 +65,11 @@ describe('a link to a member', () => {
 
   test('opens a new connection after the server has rejected one', async () => {
     const link = await newLinkForTest((connection) => {
-      connection.once('data', () => connection.end(tooManyConnections));
+      // The client first asks for TLS, which this server does not offer.
+      connection.once('data', () => {
+        connection.write('N');
+        connection.once('data', () => connection.end(tooManyConnections));
+      });
     });
     for (const times of [1, 2]) {
       await expect(link.ask('SELECT 1', [], 5_000)).rejects.toThrow('too many connections');

@@ -2,9 +2,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Admission, RequestKind } from '../overload/admission.js';
 import type { Ticket } from '../overload/request-queue.js';
 import type { Metrics } from '../metrics/metrics.js';
-import { awaitBody } from './await-body.js';
 import { sendProblem } from './problem-filter.js';
-import type { EndEvent } from './streams.js';
+import { endEvent } from './streams.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -21,7 +20,6 @@ export function admitRequest(
   request: FastifyRequest,
   reply: FastifyReply,
   { admission, metrics }: { readonly admission: Admission; readonly metrics: Metrics },
-  endEvent: EndEvent,
   start: () => void,
 ): void {
   const { url: route = '' } = request.routeOptions;
@@ -32,13 +30,8 @@ export function admitRequest(
     metrics.problems.inc({ code: problem.code });
     sendProblem(reply, problem);
   };
-  const enter = (): void => {
-    request.ticket = admission.enter(kind, { mayBeStale: route === degradable, start, reject });
-    reply.raw.once(endEvent, () => admission.release(kind, request.ticket));
-  };
-  // A client that stalls in its body must not hold a place. A read does not wait for its body.
-  if (kind === 'order') awaitBody(request.raw, enter);
-  else enter();
+  request.ticket = admission.enter(kind, { mayBeStale: route === degradable, start, reject });
+  reply.raw.once(endEvent, () => admission.release(kind, request.ticket));
 }
 
 function kindOf(method: string, route: string): RequestKind | undefined {

@@ -6,8 +6,10 @@ import { bodyLimitBytes } from './json-body.js';
  * The body stays unread in the stream, for Fastify.
  */
 export function awaitBody(request: IncomingMessage, next: () => void): void {
+  const { headers } = request;
+  if (headers['content-length'] === undefined && headers['transfer-encoding'] === undefined) return next();
   const isTooLarge = (): boolean =>
-    request.readableLength > bodyLimitBytes || Number(request.headers['content-length']) > bodyLimitBytes;
+    request.readableLength > bodyLimitBytes || Number(headers['content-length']) > bodyLimitBytes;
   if (request.complete || isTooLarge()) return next();
   // A stream has no event for the arrival of its last byte. `end` comes only after somebody has read it.
   const push = request.push.bind(request);

@@ -1,4 +1,4 @@
-import { createReadStream, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { Controller, Get, Module, Param, Res } from '@nestjs/common';
@@ -34,11 +34,20 @@ const page = `<!doctype html>
 
 const start = `SwaggerUIBundle({ url: '/api/openapi.json', dom_id: '#ui', persistAuthorization: true });\n`;
 
+const contents = new Map<string | URL, Buffer>();
+
+/** All responses share one copy of a file, so that a client that does not read costs no memory and no open file. */
+function contentOf(path: string | URL): Buffer {
+  const content = contents.get(path) ?? readFileSync(path);
+  contents.set(path, content);
+  return content;
+}
+
 @Controller('api')
 class DocsController {
   @Get('openapi.json')
   async describe(@Res() reply: FastifyReply): Promise<void> {
-    await reply.header('Content-Type', 'application/json; charset=utf-8').send(readFileSync(document));
+    await reply.header('Content-Type', 'application/json; charset=utf-8').send(contentOf(document));
   }
 
   @Get('docs')
@@ -54,7 +63,7 @@ class DocsController {
     }
     const type = Object.hasOwn(assets, file) ? assets[file] : undefined;
     if (type === undefined) throw new Problem('not-found');
-    await reply.header('Content-Type', type).send(createReadStream(join(swaggerUi, file)));
+    await reply.header('Content-Type', type).send(contentOf(join(swaggerUi, file)));
   }
 }
 

@@ -66,7 +66,7 @@ export async function createHttpApp(
   const fastify: FastifyInstance = adapter.getInstance<FastifyInstance>();
   requireDeclaredRoutes(fastify, config);
   if (isAdded) followStreams(fastify);
-  new RequestLife(parts, problems, isAdded ? 'settled' : 'close').install(fastify);
+  new RequestLife(parts, problems).install(fastify);
   acceptJsonBodies(fastify);
   if (added !== undefined && adapter instanceof AddedServiceAdapter) {
     const processApp = await createNestApp(added.processRoutes, new ProcessRoutesAdapter(fastify), logger);

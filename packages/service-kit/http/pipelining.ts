@@ -1,26 +1,26 @@
 import type { ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
 
-/** The responses of each connection that wait for an earlier response. */
-const queuedResponses = new WeakMap<Socket, Set<ServerResponse>>();
+/** Of all connections together, since Node keeps each of these requests in memory. */
+const maxQueued = 10_000;
+let queued = 0;
 
 /**
- * Makes the response to a pipelined request emit `close` if its connection closes. Node emits that event only for the
- * response whose turn it is. The requests behind it would count as in flight forever, and use up the limit of the reads.
+ * Calls `next` when all earlier responses on the connection have been sent. Node starts all pipelined requests at once,
+ * so a client that does not read could take any number of places. It is never called if the connection closes before.
  */
-export function closeWithConnection(response: ServerResponse): void {
-  if (response.socket !== null) return;
-  const queued = queueOf(response.req.socket).add(response);
-  response.once('socket', () => queued.delete(response));
-}
-
-function queueOf(socket: Socket): Set<ServerResponse> {
-  const known = queuedResponses.get(socket);
-  if (known !== undefined) return known;
-  const queued = new Set<ServerResponse>();
-  queuedResponses.set(socket, queued);
-  socket.once('close', () => {
-    for (const response of queued) response.destroy().emit('close');
+export function awaitEarlierResponses(response: ServerResponse, next: () => void): void {
+  if (response.socket !== null) return next();
+  const { req: request } = response;
+  if (queued >= maxQueued || request.socket.destroyed) return void request.socket.destroy();
+  queued += 1;
+  const leave = (): void => {
+    queued -= 1;
+  };
+  request.once('close', leave);
+  response.once('socket', () => {
+    request.off('close', leave);
+    leave();
+    // Node is still attaching the socket.
+    process.nextTick(next);
   });
-  return queued;
 }

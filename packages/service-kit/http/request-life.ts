@@ -1,5 +1,6 @@
 // The life of an HTTP request around its controller, from top to bottom.
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { Problem } from '#contract/errors/problem.js';
 import type { Sessions } from '#database/consistency/sessions.js';
 import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { ProcessConfig } from '../config/process-config.js';
@@ -8,16 +9,18 @@ import { acceptCorrelationId, runInScope, type RequestScope } from '../logging/c
 import type { Metrics } from '../metrics/metrics.js';
 import type { Admission } from '../overload/admission.js';
 import { admitRequest } from './admission-hooks.js';
+import { awaitBody } from './await-body.js';
+import { CostlyRoutes } from './costly-routes.js';
 import { countAnswer, countOutcome } from './count-requests.js';
 import { countCustomerResult, startCustomerResults } from './customer-results.js';
 import { disturbRequest } from './disturb-request.js';
 import type { Gate } from './gate.js';
-import { closeWithConnection } from './pipelining.js';
+import { awaitEarlierResponses } from './pipelining.js';
 import { takeAdminToken } from './principal.js';
-import type { ProblemFilter } from './problem-filter.js';
+import { sendProblem, type ProblemFilter } from './problem-filter.js';
 import { addReadHeaders, beginRequestReads, checkSession } from './reading-hooks.js';
 import { startRequestSpan } from './request-span.js';
-import { isAnswered, type EndEvent } from './streams.js';
+import { endEvent, followEnd, isAnswered } from './streams.js';
 import { admitWrite } from './write-guard.js';
 
 export interface RequestLifeParts {
@@ -31,12 +34,15 @@ export interface RequestLifeParts {
 
 type Next = (error?: Error) => void;
 
+const overloaded = new Problem('overloaded', undefined, { retryAfterMs: 1_000 });
+
 /** Each step either calls the next step, or sends a problem and returns. */
 export class RequestLife {
+  private readonly costlyRoutes = new CostlyRoutes();
+
   constructor(
     private readonly parts: RequestLifeParts,
     private readonly problems: ProblemFilter,
-    private readonly endEvent: EndEvent,
   ) {}
 
   install(fastify: FastifyInstance): void {
@@ -48,17 +54,23 @@ export class RequestLife {
   }
 
   /**
-   * 1. The request waits at the gate, which is closed only while `evolve` replaces this process. This time counts against
-   * no deadline and no limit of the process.
+   * 1. The request waits for the earlier responses on its connection, for its body, and for the pace of a costly route.
+   * Then it waits at the gate, which is closed only during the pause of `evolve` or `backup`. This time counts against no
+   * deadline and no limit of the process, so a client that stalls holds no place and keeps no pause waiting.
    */
   private arrive(request: FastifyRequest, reply: FastifyReply, next: Next): void {
-    closeWithConnection(reply.raw);
-    // If the caller has left, no event would end the request.
-    if (!reply.raw.destroyed) this.parts.gate.pass(request, reply, () => this.begin(request, reply, next));
+    const passGate = (isRejected: boolean): void => {
+      // If the caller has left, no event would end the request.
+      if (request.raw.socket.destroyed) return;
+      this.parts.gate.pass(request, reply, () => this.begin(request, reply, isRejected, next));
+    };
+    awaitEarlierResponses(reply.raw, () =>
+      awaitBody(request.raw, () => this.costlyRoutes.awaitTurn(request, passGate)),
+    );
   }
 
   /** 2. It gets its correlation id, its span and its consistency level, which all code finds in the scope. */
-  private begin(request: FastifyRequest, reply: FastifyReply, next: Next): void {
+  private begin(request: FastifyRequest, reply: FastifyReply, isRejected: boolean, next: Next): void {
     const { config, sessions } = this.parts;
     const { headers } = request;
     this.countAtEnd(request, reply);
@@ -66,6 +78,7 @@ export class RequestLife {
     const correlationId = acceptCorrelationId(offeredId, headers['traceparent']?.toString());
     const span = startRequestSpan(request, reply, correlationId);
     void reply.header('X-Served-By', config.name).header('X-Correlation-Id', correlationId);
+    if (isRejected) return sendProblem(reply, this.problems.toProblem(overloaded));
     // Only services with users have the key that verifies this header.
     if (config.secrets.sessionKey === undefined) delete headers['x-session'];
     if (beginRequestReads(request, reply, sessions, this.problems) === 'refused') return;
@@ -77,7 +90,7 @@ export class RequestLife {
         : { correlationId, span, isOfOperator, requestReads };
     // 3. It waits for its turn, and is rejected before any effect if the response would be late.
     const admit = (): void =>
-      admitRequest(request, reply, this.parts, this.endEvent, () => this.start(request, reply, scope, next));
+      admitRequest(request, reply, this.parts, () => this.start(request, reply, scope, next));
     // An operator may have made this instance slow or failing.
     if (requestFaults.isActive)
       void runInScope(scope, () => disturbRequest(request, reply, this.problems, admit));
@@ -98,15 +111,16 @@ export class RequestLife {
     }
   }
 
-  // 5. Fastify reads the body, and Nest runs the guards, the validation and the controller.
+  // 5. Fastify parses the body, and Nest runs the guards, the validation and the controller.
   // 6. `addReadHeaders` adds the source of the data and the new session token to the response.
 
-  /** 7. It is counted when its response has been sent, or its caller has left. Step 2 registers this listener. */
+  /** 7. It is counted when its response is complete, or its caller has left. Step 2 registers this listener. */
   private countAtEnd(request: FastifyRequest, reply: FastifyReply): void {
     const { metrics } = this.parts;
     const beganAtMs = performance.now();
     const endCustomerRequest = request.url.startsWith('/api/') ? metrics.traffic.beginRequest() : undefined;
-    reply.raw.once(this.endEvent, () => {
+    followEnd(reply.raw);
+    reply.raw.once(endEvent, () => {
       const tookMs = performance.now() - beganAtMs;
       if (isAnswered(reply.raw)) countAnswer(request, reply, metrics, tookMs);
       if (endCustomerRequest === undefined) return;

@@ -1,10 +1,13 @@
-// A response of an added service can stay open for hours. Such a stream counts as answered once its head is sent, so it
-// holds no place among the reads in flight, and its end is no failure.
+// A response stays open while its client does not read, and the stream of an added service can stay open for hours. Such
+// a response counts as answered, so it holds no place among the requests in flight, and its end is no failure.
 import type { ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 
-/** The event of a response after which its request no longer counts as in flight. `followStreams` emits `settled`. */
-export type EndEvent = 'close' | 'settled';
+/** The event of a response after which its request no longer counts as in flight. It can occur twice. */
+export const endEvent = 'settled';
+
+/** Longest pause of a client in reading a complete response. */
+const maxUnreadMs = 60_000;
 
 /** An event stream gets a comment after at most twice this time of silence, which is below the timeout of nginx. */
 const commentIntervalMs = 1_500;
@@ -15,14 +18,24 @@ const streams = new WeakSet<ServerResponse>();
 export const isAnswered = (response: ServerResponse): boolean =>
   response.writableFinished || streams.has(response);
 
-/** Emits `settled` on each response when it closes or becomes a stream. Keeps event streams open until the server closes. */
+/** Emits `endEvent` when the response closes, or is complete and waits only for its client to read. */
+export function followEnd(response: ServerResponse): void {
+  response.on('close', () => response.emit(endEvent));
+  response.on('prefinish', () => {
+    if (response.writableFinished || response.destroyed) return;
+    streams.add(response);
+    response.setTimeout(maxUnreadMs).emit(endEvent);
+  });
+}
+
+/** Emits `endEvent` on each response that becomes a stream. Keeps event streams open until the server closes. */
 export function followStreams(fastify: FastifyInstance): void {
   const eventStreams = new Set<ServerResponse>();
   let isClosing = false;
   const begin = (response: ServerResponse, headArguments: unknown[]): void => {
     if (response.writableEnded || response.destroyed) return;
     streams.add(response);
-    response.emit('settled');
+    response.emit(endEvent);
     // `getHeaders` may lack the headers that were passed to `writeHead`.
     const head = JSON.stringify([response.getHeaders(), headArguments]);
     if (!/"content-type"[:,]"text\/event-stream/i.test(head) || /"content-encoding"/i.test(head)) return;
@@ -33,7 +46,6 @@ export function followStreams(fastify: FastifyInstance): void {
     response.once('close', () => eventStreams.delete(response));
   };
   fastify.addHook('onRequest', (_request, { raw }, next) => {
-    raw.once('close', () => raw.emit('settled'));
     // Node has no event for the head, but sends each head through this method.
     const writeHead = raw.writeHead.bind(raw) as (...args: unknown[]) => typeof raw;
     raw.writeHead = (...args: unknown[]) => {

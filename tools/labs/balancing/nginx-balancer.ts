@@ -52,8 +52,6 @@ function configure(port: number, strategy: FrontDoorStrategy, servers: readonly 
     upstreamKeepAlive: 64,
     orderDeadlineMs: 5_000,
     strategy,
-    // `retries` counts these lines.
-    logsFailedRequests: true,
     upstreams: new Map([['inventory', servers]]),
   });
   // The clients of the lab name their addresses in a header. The shop itself must not trust that header.

@@ -11,7 +11,7 @@ import { findSmokeTestOrders, smokeTestAccounts } from './smoke-test-orders.js';
  * A row in any other table counts as customer data, even if this release does not know the table.
  */
 const bookkeeping =
-  /\.(participant_term|retention|retained|closed_ids|fence|three_phase|set_aliases|set_decisions|leadership|added_branches|unacknowledged)$/;
+  /\.(participant_term|retention|retained|closed_ids|fence|three_phase|set_aliases|set_decisions|leadership|added_branches|unacknowledged|known_addresses)$/;
 
 const descriptions: Readonly<Record<string, string>> = {
   'account.entries': 'payments',

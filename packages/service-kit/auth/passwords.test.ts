@@ -36,6 +36,20 @@ describe('passwords', () => {
     ).rejects.toMatchObject(overloaded);
   });
 
+  it('of known callers are checked although strangers have filled their own queues', async () => {
+    const stored = await hashPassword('a password', 'low');
+    const left = new AbortController();
+    const flood = Promise.allSettled(
+      Array.from({ length: 1_100 }).flatMap(() => [
+        verifyPassword('a guess', stored, left.signal),
+        hashPassword('a new password', 'low', left.signal),
+      ]),
+    );
+    expect(await verifyPassword('a password', stored, undefined, 'known-caller')).toBe(true);
+    left.abort();
+    expect((await flood).at(-1)).toMatchObject({ reason: { code: 'overloaded' } });
+  });
+
   it.each(['', 'plain', 'md5$1$1$1$AAAA$BBBB', 'scrypt$16384$8$5$AAAA$', 'scrypt$16384$8$5$$AAAA'])(
     'are rejected if the stored hash is %j',
     async (stored) => {

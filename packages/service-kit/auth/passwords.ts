@@ -1,5 +1,7 @@
 import { randomBytes, scrypt, timingSafeEqual, type ScryptOptions } from 'node:crypto';
+import { availableParallelism } from 'node:os';
 import type { PasswordCost } from '../config/process-config.js';
+import { Semaphore } from '../overload/semaphore.js';
 import { TimelyQueue } from '../overload/timely-queue.js';
 
 /**
@@ -10,17 +12,32 @@ const costs = { full: { N: 2 ** 14, r: 8, p: 5 }, low: { N: 2 ** 10, r: 8, p: 1 
 const keyLength = 32;
 const saltLength = 16;
 
-// Each hash uses 16 MiB and most of a core, so more at a time would starve other requests. nginx waits at least 4 s.
-const queue = new TimelyQueue({ maxRunning: 2, targetMs: 2_500, deadlineMs: 3_500, assumedMs: 300 });
+/** Each hash takes 16 MiB and a whole core, which the orders then lack. */
+const maxRunning = availableParallelism() >= 4 ? 2 : 1;
+const cores = new Semaphore(maxRunning);
 
 /**
- * Rejects a request early if its password hash would finish too late. Call it before any other work of the request.
- * The deadline for the hash starts with this call.
+ * Each purpose has a queue of its own, and the queues take turns. So a flood of one purpose leaves the others their
+ * share. A known caller has once known the password.
+ */
+export type HashPurpose = 'registration' | 'known-caller' | 'unknown-caller';
+
+// nginx waits at least 4 s.
+const newQueue = (): TimelyQueue =>
+  new TimelyQueue({ maxRunning, targetMs: 2_500, deadlineMs: 3_500, assumedMs: 300 });
+const queues: Readonly<Record<HashPurpose, TimelyQueue>> = {
+  registration: newQueue(),
+  'known-caller': newQueue(),
+  'unknown-caller': newQueue(),
+};
+
+/**
+ * Rejects a request early if its password hash would finish too late. The deadline for the hash starts with this call.
  * @returns the signal to pass to `hashPassword` or `verifyPassword`
  * @throws Problem `overloaded` if the hash would finish too late
  */
-export function refuseIfHashWouldBeLate(callerLeft?: AbortSignal): AbortSignal {
-  return queue.admit(callerLeft);
+export function refuseIfHashWouldBeLate(purpose: HashPurpose, callerLeft?: AbortSignal): AbortSignal {
+  return queues[purpose].admit(callerLeft);
 }
 
 /**
@@ -33,7 +50,7 @@ export async function hashPassword(
   callerLeft?: AbortSignal,
 ): Promise<string> {
   const salt = randomBytes(saltLength);
-  return format(costName, salt, await derive(password, salt, costs[costName], callerLeft));
+  return format(costName, salt, await derive(password, salt, costs[costName], 'registration', callerLeft));
 }
 
 /** A hash that no password matches. Its verification takes as long as that of a real one. */
@@ -51,12 +68,13 @@ export async function verifyPassword(
   password: string,
   stored: string,
   callerLeft?: AbortSignal,
+  purpose: HashPurpose = 'unknown-caller',
 ): Promise<boolean> {
   const [scheme, N, r, p, salt = '', hash = ''] = stored.split('$');
   if (scheme !== 'scrypt') return false;
   const expected = Buffer.from(hash, 'base64url');
   const options = { N: Number(N), r: Number(r), p: Number(p) };
-  const actual = await derive(password, Buffer.from(salt, 'base64url'), options, callerLeft);
+  const actual = await derive(password, Buffer.from(salt, 'base64url'), options, purpose, callerLeft);
   return actual.length === expected.length && timingSafeEqual(actual, expected);
 }
 
@@ -64,15 +82,14 @@ function derive(
   password: string,
   salt: Buffer,
   options: ScryptOptions,
+  purpose: HashPurpose,
   callerLeft?: AbortSignal,
 ): Promise<Buffer> {
-  return queue.run(
-    () =>
-      new Promise((resolve, reject) => {
-        scrypt(password.normalize('NFC'), salt, keyLength, options, (error, key) =>
-          error === null ? resolve(key) : reject(error),
-        );
-      }),
-    callerLeft,
-  );
+  const hash = (): Promise<Buffer> =>
+    new Promise((resolve, reject) => {
+      scrypt(password.normalize('NFC'), salt, keyLength, options, (error, key) =>
+        error === null ? resolve(key) : reject(error),
+      );
+    });
+  return queues[purpose].run(() => cores.use(hash), callerLeft);
 }

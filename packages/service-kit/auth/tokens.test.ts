@@ -45,6 +45,14 @@ describe('bearer tokens', () => {
       expect(verifier.verify(forged)).toEqual({ rejected: 'invalid' });
   });
 
+  it('prove a former log-in of their owner, also after their expiry', () => {
+    const expired = { ...claims, exp: nowS - 1 };
+    expect(tokens.wasIssuedTo('alice', forge(hs256, claims))).toBe(true);
+    expect(tokens.wasIssuedTo('alice', forge(hs256, expired))).toBe(true);
+    expect(tokens.wasIssuedTo('bob', forge(hs256, expired))).toBe(false);
+    expect(tokens.wasIssuedTo('alice', forge(hs256, expired, 'f'.repeat(64)))).toBe(false);
+  });
+
   it('are rejected after their expiry', () => {
     expect(tokens.verify(forge(hs256, { ...claims, exp: nowS - 1 }))).toEqual({ rejected: 'expired' });
   });

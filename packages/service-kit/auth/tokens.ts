@@ -1,4 +1,4 @@
-import { createSigner, createVerifier } from 'fast-jwt';
+import { createDecoder, createSigner, createVerifier } from 'fast-jwt';
 import { z } from 'zod';
 import { signingKeyOf } from '#contract/key-files.js';
 
@@ -12,6 +12,8 @@ const lifetimeMs = 15 * 60_000;
 const issuer = 'tristate';
 
 const claims = z.object({ sub: z.uuid(), owner: z.string() });
+
+const decode = createDecoder();
 
 export type Sign = (principal: Principal) => string;
 
@@ -73,6 +75,14 @@ export class Tokens {
       }
     }
     return { rejected: 'invalid' };
+  }
+
+  /** True if the shop has issued this token to `owner`, even if it has expired. */
+  wasIssuedTo(owner: string, token: string): boolean {
+    const principal = this.verify(token);
+    if (!('rejected' in principal)) return principal.owner === owner;
+    // The verifier checks the signature before the expiry.
+    return principal.rejected === 'expired' && claims.safeParse(decode(token)).data?.owner === owner;
   }
 
   /** The account of a valid token. */

@@ -1,4 +1,4 @@
-import { xminOfRows } from '#database/postgres/sql.js';
+import { anyRow, xminOfRows } from '#database/postgres/sql.js';
 import {
   hasSqlState,
   sqlState,
@@ -6,7 +6,7 @@ import {
   type Sql,
   type Statement,
 } from '#database/postgres/database.js';
-import type { Account, Accounts, NewAccount } from '../domain/accounts.js';
+import type { Account, AccountOfOwner, Accounts, NewAccount } from '../domain/accounts.js';
 
 interface AccountRow {
   id: string;
@@ -32,12 +32,23 @@ const findById: Statement<AccountRow> = {
  * The callers reveal only that the account exists. Money moves only after its id was confirmed to a customer. So a log-in
  * does not wait for a replica if money has moved, even if the latest debit is unconfirmed.
  */
-const findByOwner: Statement<AccountRow & { has_moved: boolean }> = {
+const findByOwner: Statement<AccountRow & { has_moved: boolean; known_addresses: string[] | null }> = {
   name: 'account-by-owner',
   text: `
-    SELECT ${columns}, (balance_minor, held_minor) <> (opening_balance_minor, 0) AS has_moved
+    SELECT ${columns}, (balance_minor, held_minor) <> (opening_balance_minor, 0) AS has_moved,
+      (SELECT hashes FROM account.known_addresses WHERE account_id = id) AS known_addresses
     FROM account.accounts WHERE owner = $1`,
   writersOf: (rows) => xminOfRows(rows.filter((row) => !row.has_moved)),
+};
+
+const maxKnownAddresses = 8;
+const rememberAddress: Statement<never> = {
+  name: 'account-remember-address',
+  text: `
+    INSERT INTO account.known_addresses AS known VALUES ($1, ARRAY[$2::text])
+    ON CONFLICT (account_id) DO UPDATE SET hashes = ($2::text || array_remove(known.hashes, $2))[:${maxKnownAddresses}]
+    RETURNING true`,
+  hasWritten: anyRow,
 };
 
 /** Accounts in PostgreSQL. */
@@ -71,11 +82,19 @@ export class PostgresAccounts implements Accounts {
    * Without a primary, a replica answers a login. It may lack a new account, so only the primary can report that an
    * owner does not exist.
    */
-  async byOwner(owner: string): Promise<Account | undefined> {
+  async byOwner(owner: string): Promise<AccountOfOwner | undefined> {
     const { members } = this.database;
     const [replica] = members.primaryName() === undefined ? members.replicas() : [];
-    const fromReplica = replica && toAccount(await replica.run(findByOwner, [owner]));
-    return fromReplica ?? toAccount(await this.database.run(findByOwner, [owner]));
+    const fromReplica = (await replica?.run(findByOwner, [owner])) ?? [];
+    const rows = fromReplica.length > 0 ? fromReplica : await this.database.run(findByOwner, [owner]);
+    const account = toAccount(rows);
+    return account && { ...account, knownAddresses: rows[0]?.known_addresses ?? [] };
+  }
+
+  rememberAddress(accountId: string, addressHash: string): void {
+    if (this.database.refusal() !== undefined) return;
+    // After a failure, the next log-in from this address tries again.
+    this.database.run(rememberAddress, [accountId, addressHash]).catch(() => undefined);
   }
 }
 

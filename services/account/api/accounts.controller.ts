@@ -8,7 +8,7 @@ import { callerLeft } from '#service-kit/http/caller-left.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
 import { DeviceProofs } from '../domain/device-proofs.js';
-import { GuessLimits } from '../domain/guess-limits.js';
+import { GuessLimits, type Guess } from '../domain/guess-limits.js';
 import { logIn } from '../domain/log-in.js';
 import { openAccount } from '../domain/open-account.js';
 import { PostgresAccounts } from '../adapters/accounts.js';
@@ -51,7 +51,7 @@ export class AccountsController {
     const opened = await openAccount(this.accounts, body, this.config.passwordCost, callerLeft(reply));
     if (opened.result === 'owner-taken')
       throw new Problem('owner-taken', `An account with the owner ${body.owner} exists`);
-    this.limit.noteSuccess({ owner: body.owner, address: this.addressOf(http) });
+    this.accounts.rememberAddress(opened.account.id, this.addressOf(http, body.owner).addressHash);
     this.markDevice(reply, body.owner);
     void reply.header('Location', `/api/accounts/${opened.account.id}`);
     return opened.account;
@@ -65,7 +65,7 @@ export class AccountsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<{ token: string }> {
     const { accounts, limit, config } = this;
-    const request = { ...body, address: this.addressOf(http), device: this.deviceOf(http, body.owner) };
+    const request = { ...body, ...this.addressOf(http, body.owner), proof: this.proofOf(http, body.owner) };
     const answer = await logIn({ accounts, limit }, request, config.passwordCost, callerLeft(reply));
     if (answer.result === 'wrong-credentials') throw new Problem('wrong-credentials');
     if (answer.result === 'too-many-log-ins')
@@ -92,15 +92,23 @@ export class AccountsController {
     void reply.header('Set-Cookie', `${deviceCookie}=${this.devices.issue(owner)}; ${attributes}`);
   }
 
-  /** Returns the client's device cookie if it was issued for `owner`. */
-  private deviceOf({ headers }: FastifyRequest, owner: string): string | undefined {
-    const proof = deviceInCookies.exec(headers.cookie ?? '')?.[1];
-    return proof !== undefined && this.devices.isValid(owner, proof) ? proof : undefined;
+  /** Names the client's device cookie or former token, if it was issued for `owner`. All tokens share one name. */
+  private proofOf({ headers }: FastifyRequest, owner: string): string | undefined {
+    const cookie = deviceInCookies.exec(headers.cookie ?? '')?.[1];
+    if (cookie !== undefined && this.devices.isValid(owner, cookie)) return cookie;
+    const token = /^Bearer (.+)$/i.exec(headers.authorization ?? '')?.[1];
+    return token !== undefined && this.tokens.wasIssuedTo(owner, token) ? 'token' : undefined;
   }
 
-  /** nginx names the client as the last address of X-Forwarded-For. Without nginx, the client could invent that header. */
-  private addressOf({ headers, ip }: FastifyRequest): string {
-    if (this.config.stage < firstStageWithNginx) return ip;
-    return headers['x-forwarded-for']?.toString().split(',').at(-1)?.trim() ?? ip;
+  /** nginx appends the client to X-Forwarded-For. Without nginx, the client could invent all of that header. */
+  private addressOf({ headers, ip }: FastifyRequest, owner: string): Pick<Guess, 'address' | 'addressHash'> {
+    const hasNginx = this.config.stage >= firstStageWithNginx;
+    const forwarded = headers['x-forwarded-for']?.toString();
+    const chain = (hasNginx ? (forwarded ?? ip) : [forwarded ?? [], ip].flat().join()).split(',');
+    const addresses = chain.map((address) => address.trim());
+    return {
+      address: addresses.at(-1) ?? ip,
+      addressHash: this.devices.hashAddress(owner, addresses.join()),
+    };
   }
 }

@@ -13,9 +13,16 @@ export interface NewAccount {
   readonly openingBalanceMinor: number;
 }
 
+export interface AccountOfOwner extends Account {
+  /** Hashes of the latest addresses from which the owner has logged in or registered. */
+  readonly knownAddresses: readonly string[];
+}
+
 /** Port of the account storage. */
 export interface Accounts {
   add(account: NewAccount): Promise<'added' | 'owner-taken'>;
   byId(id: string): Promise<Account | undefined>;
-  byOwner(owner: string): Promise<Account | undefined>;
+  byOwner(owner: string): Promise<AccountOfOwner | undefined>;
+  /** Adds to `knownAddresses` in the background, if the database accepts writes. A log-in must work without them. */
+  rememberAddress(accountId: string, addressHash: string): void;
 }

@@ -17,9 +17,17 @@ export class DeviceProofs {
     return secretsEqual(proof, this.proofOf(owner, nonce));
   }
 
-  /** The signed text is no valid start of a JWT, so the key of the tokens can sign both. */
+  /** Returns the form in which an address is stored, so that the database and its backups name no address. */
+  hashAddress(owner: string, address: string): string {
+    return this.sign(['address', owner, address]);
+  }
+
   private proofOf(owner: string, nonce: string): string {
-    const text = JSON.stringify(['device', owner, nonce]);
-    return `${nonce}.${createHmac('sha256', this.key).update(text).digest('base64url')}`;
+    return `${nonce}.${this.sign(['device', owner, nonce])}`;
+  }
+
+  /** The signed text is no valid start of a JWT, so the key of the tokens can sign both. */
+  private sign(parts: readonly string[]): string {
+    return createHmac('sha256', this.key).update(JSON.stringify(parts)).digest('base64url');
   }
 }

@@ -21,7 +21,7 @@ export async function openAccount(
   callerLeft?: AbortSignal,
 ): Promise<OpenAccountResult> {
   const { owner, password, openingBalanceMinor } = request;
-  const giveUp = refuseIfHashWouldBeLate(callerLeft);
+  const giveUp = refuseIfHashWouldBeLate('registration', callerLeft);
   // Checked before the slow hash. For concurrent requests, the insert decides.
   if ((await accounts.byOwner(owner)) !== undefined) return { result: 'owner-taken' };
   const id = uuidv7();

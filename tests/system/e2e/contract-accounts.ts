@@ -57,6 +57,21 @@ export function describeAccounts(shop: () => Shop): void {
     expect((await Customer.open(shop().url)).token).toMatch(/\..*\./);
   });
 
+  it('limits guesses from changing addresses, and admits the customer without a cookie at each instance', async () => {
+    const customer = { owner: `user-${randomUUID()}`, password: randomUUID() };
+    const logIn = (password: string, headers = {}) =>
+      guest().call('POST', '/api/tokens', { body: { ...customer, password }, headers });
+    await guest().call('POST', '/api/accounts', { body: { ...customer, openingBalanceMinor: 0 } });
+    let checked = 0;
+    for (let guess = 0; guess < 60; guess += 1) {
+      const claimed = guess % 2 === 0 ? `198.18.2.${guess}` : '127.0.0.1';
+      if ((await logIn(`guess ${guess}`, { 'x-forwarded-for': claimed })).status === 401) checked += 1;
+    }
+    // Twelve at each instance, of which no stage has more than three.
+    expect(checked).toBeLessThanOrEqual(36);
+    for (let count = 0; count < 3; count += 1) expect((await logIn(customer.password)).status).toBe(201);
+  });
+
   it('shows an account only to its owner', async () => {
     const owner = await Customer.open(shop().url, 777);
     const other = await Customer.open(shop().url);

@@ -99,6 +99,8 @@ export interface LoadPlan {
   readonly timeoutMs: number;
   /** Undefined: each request has one attempt. */
   readonly retry?: RetryPolicy | undefined;
+  /** Default: true. If false, a request on a connection that the server has just closed counts as `lost`. */
+  readonly resends?: boolean;
   readonly seed: number;
   /** Number of clients. Each has its own connections and, where possible, its own loopback address. */
   readonly clients: number;

@@ -54,7 +54,8 @@ export class LoadRun {
         sharesAddress,
         tls: tlsOptionsOf(plan),
         mayResend: ({ kind }) =>
-          plan.kinds[kind]?.recorded === undefined || isSafeMethod(plan.kinds[kind].method),
+          plan.resends !== false &&
+          (plan.kinds[kind]?.recorded === undefined || isSafeMethod(plan.kinds[kind].method)),
         newReader: () => new ResponseReader(readsDetails, plan.groupHeader),
       },
       (request) => writer.render(request),

@@ -295,8 +295,10 @@ function reportInterrupted(
 }
 
 /** The password hashes of the new accounts would keep a small machine busy for seconds. */
-function prepareLoad(shop: FoundShop, options: LoadOptions): Promise<LoadPlan> {
-  return withoutQuotas(shop.launched?.state, maxPreparationMs, () => planLoad(shop, options));
+async function prepareLoad(shop: FoundShop, options: LoadOptions): Promise<LoadPlan> {
+  const plan = await withoutQuotas(shop.launched?.state, maxPreparationMs, () => planLoad(shop, options));
+  // Many clients resend nothing, so a resend would hide what a reload or a restart costs them.
+  return { ...plan, resends: false };
 }
 
 function describeSource({ requestCounts }: LoadPlan): string[] {

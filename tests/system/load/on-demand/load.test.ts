@@ -193,6 +193,9 @@ test('a connection that the server closes while idle causes one retry and no err
   expect(total.retries).toBeGreaterThan(0);
   expect(new Set(keys).size).toBe(100);
   expect(keys.length).toBe(100 + total.retries);
+  const strict = await runLoad(planFor(port, { kinds: [order], warmUpMs: 0, resends: false }));
+  expect(strict.total.retries).toBe(0);
+  expect(strict.total.errors.lost).toBeGreaterThan(0);
 });
 
 test('rejected orders are reported with their reason', async () => {

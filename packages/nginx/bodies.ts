@@ -12,7 +12,7 @@ const reader = 'read_body';
 
 /** For the http block, after the keys of the limits. */
 export const bodyMapLines = [
-  'map "$counted_read$counted_order $content_length$http_transfer_encoding" $has_counted_body {',
+  'map "$counted_read$counted_order$counted_password $content_length$http_transfer_encoding" $has_counted_body {',
   String.raw`  "~^\S+ \S" 1;`,
   '  default 0;',
   '}',
@@ -27,6 +27,8 @@ export const bodyServerLines = [
   `  proxy_pass http://${reader};`,
   // Otherwise the watch for a client that leaves would stay active in the next location.
   '  proxy_ignore_client_abort on;',
+  // The failure is intended.
+  '  error_log stderr crit;',
   // A location with an error page inherits none.
   ...frontDoorProblems.map(({ from, status }) =>
     from === 502 ? '  error_page 502 = $after_body;' : `  error_page ${from} =${status} /_problem/${from};`,

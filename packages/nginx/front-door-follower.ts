@@ -8,6 +8,8 @@ import { followView, type FollowingDoor } from './upstreams-of-view.js';
 export interface Nginx {
   /** @returns nginx's error for the configuration, or undefined if it is valid */
   test(configuration: string): Promise<string | undefined>;
+  /** Lets clients leave their connections before a reload, if nginx would close these connections at once. */
+  releaseClients?(): Promise<void>;
   /** Applies a tested configuration. Requests in flight finish under the previous one. */
   reload(configuration: string): void;
   /** Reports overloaded services to nginx, which needs no reload for it. */
@@ -86,6 +88,8 @@ export class FrontDoorFollower {
     const { nginx, onLine } = this.options;
     const stamped = renderFrontDoor(door);
     try {
+      if (nginx.releaseClients !== undefined) await nginx.releaseClients();
+      if (this.closed) return;
       const complaint = await nginx.test(stamped);
       if (complaint === undefined) {
         nginx.reload(stamped);

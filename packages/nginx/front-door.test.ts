@@ -51,7 +51,9 @@ describe('the front door', () => {
     });
     const targets = [...rendered.matchAll(/proxy_pass (\S+);/g)].map(([, target]) => target);
     expect(targets.length).toBeGreaterThan(0);
-    expect(new Set(targets)).toEqual(new Set(['http://monolith', 'http://read_body']));
+    const ofServices = targets.filter((target) => !/read_body|_reserve$/.test(target));
+    expect(new Set(ofServices)).toEqual(new Set(['http://monolith']));
+    expect(new Set(rendered.match(/(?<=server 127\.0\.0\.1:)\d{5}/g))).toEqual(new Set(['20001']));
   });
 
   test('retries a read of products on another instance within 6 s', () => {
@@ -114,10 +116,14 @@ describe('the front door', () => {
       return lines.slice(0, lines.indexOf('\n    }')).match(/limit_conn .*;/g) ?? [];
     };
     expect(limitsOf('~ "^/api/orders(/|$)"')).toEqual([
-      'limit_conn order_reads 1536;',
-      'limit_conn orders 256;',
+      'limit_conn order_reads 1408;',
+      'limit_conn orders 192;',
     ]);
-    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 128;', 'limit_conn orders 256;']);
+    // With these reserves at two instances, the sums are 1536 and 256.
+    expect(rendered).toMatch(/upstream order_reads_reserve {[^}]+max_conns=64;/);
+    expect(rendered).toMatch(/upstream orders_reserve {[^}]+max_conns=32;/);
+    expect(limitsOf('~ "^/api/tokens(/|$)"')).toContain('limit_conn passwords 1024;');
+    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 128;', 'limit_conn orders 192;']);
     expect(/location ~ "\^\/control[^}]+limit_conn/.test(renderFrontDoor(services))).toBe(false);
   });
 
@@ -158,8 +164,15 @@ describe('the front door', () => {
       ...services,
       upstreams: new Map([['monolith', copies(20001, 20002)]]),
     });
-    expect(rendered).toContain('limit_conn orders 128;');
-    expect(rendered).toContain('limit_conn inventory_reads 768;');
+    expect(rendered).toContain('limit_conn orders 64;');
+    expect(rendered).toContain('limit_conn inventory_reads 640;');
+  });
+
+  test('keeps its connections below the limit of open files', () => {
+    expect(renderFrontDoor(services)).toMatch(/worker_rlimit_nofile 16448;[^]*worker_connections 16384;/);
+    const inherited = renderFrontDoor({ ...services, maxOpenFiles: 4_096 });
+    expect(inherited).toContain('worker_connections 4032;');
+    expect(inherited).not.toContain('worker_rlimit_nofile');
   });
 
   test('has no limits if they are disabled or not configured', () => {

@@ -17,6 +17,7 @@ import {
 } from './added-services.js';
 import { afterBodyLocation, awaitBodyLines, bodyServerLines } from './bodies.js';
 import { canaryLines, drawnUpstream, separateCanaries } from './canaries.js';
+import { closingLines, failedRequestLines } from './closing.js';
 import {
   fallbackErrorPageLines,
   fallbackLocations,
@@ -28,12 +29,14 @@ import {
   limitLines,
   limitLinesUnderPressure,
   limitZoneLines,
+  reservesOf,
   looksForPressure,
   pressureLines,
 } from './limits.js';
 import { frontDoorProblems, problemBody } from './problems.js';
+import { reserveErrorPageLines, reserveLocation, reserveUpstreamLines } from './reserves.js';
 import { isInMonolith, isLimited, limitedServices, routesOf, type Route } from './routes.js';
-import { clientLines, type ClientOptions } from './clients.js';
+import { clientLines, connectionLines, listenOptions, type ClientOptions } from './clients.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
 import { traceIdInParent } from '#service-kit/logging/correlation.js';
 
@@ -74,12 +77,6 @@ interface SplitDoor extends FrontDoor {
 }
 
 export const revisionHeader = 'X-Front-Door-Revision';
-
-/** While this file exists in nginx's folder, each response closes its connection. Needs a `revision`. */
-export const closingFile = 'closing';
-
-/** While `closingFile` exists, nginx notes status and correlation id of each failed call of the API in this file. */
-export const failedRequestsFile = 'failed-requests.log';
 
 export const viewHeader = 'X-Front-Door-View';
 
@@ -125,6 +122,7 @@ export function renderFrontDoor(given: FrontDoor): string {
       ...[...door.upstreams]
         .filter(([service]) => hasFallback(door, service))
         .flatMap(([service, servers]) => fallbackUpstreamLines(service, servers, door.upstreamKeepAlive)),
+      ...limitedServices(door.services).flatMap((service) => reserveLines(door, service)),
       ...serverLines(door),
     ]),
     '}',
@@ -152,17 +150,11 @@ function processLines(door: FrontDoor): string[] {
     'daemon off;',
     ...(door.workerUser === undefined ? [] : [`user ${door.workerUser};`]),
     `worker_processes ${door.workers};`,
-    'worker_rlimit_nofile 8192;',
     // An old worker finishes its requests, within this limit.
     'worker_shutdown_timeout 10s;',
     'pid nginx.pid;',
     'error_log stderr warn;',
-    '',
-    'events {',
-    // A request takes two. The waiting reads and the open streams of added services must leave room for the orders.
-    '  worker_connections 8192;',
-    '}',
-    '',
+    ...connectionLines(door),
   ];
 }
 
@@ -201,7 +193,7 @@ function serverLines(door: SplitDoor): string[] {
   return [
     'server {',
     ...indent([
-      `listen ${door.listen} backlog=4096;`,
+      `listen ${door.listen} ${listenOptions};`,
       'server_name _;',
       '',
       ...realAddressLines(door),
@@ -211,11 +203,7 @@ function serverLines(door: SplitDoor): string[] {
       ...(addedOf(door).length > 0 ? addedServerLines : []),
       ...proxyLines(),
       '',
-      ...frontDoorProblems.flatMap(({ from, status }) =>
-        from === 502 && hasPassiveChecks(door)
-          ? fallbackErrorPageLines
-          : [`error_page ${from} =${status} /_problem/${from};`],
-      ),
+      ...frontDoorProblems.flatMap(({ from, status }) => errorPageLines(door, from, status)),
       '',
       'location = /healthz {',
       '  default_type application/json;',
@@ -258,33 +246,10 @@ function serverLines(door: SplitDoor): string[] {
   ];
 }
 
-function failedRequestLines({ revision }: FrontDoor): string[] {
-  if (revision === undefined) return [];
-  return [
-    '# 202 is an order whose outcome is unknown, and 499 a request whose client has given up.',
-    'map "$is_closing $status $request_uri" $has_failed {',
-    '  "~^1 (202|429|499|5..) /api/" 1;',
-    '  default 0;',
-    '}',
-    "log_format failed '$status $correlation_id';",
-    '',
-  ];
-}
-
-function closingLines({ revision }: FrontDoor): string[] {
-  if (revision === undefined) return [];
-  return [
-    '# A reload closes idle connections, which fails a request that a client sends at that moment. So before planned',
-    '# reloads, requests pass through a location that ends the keep-alive of their connection.',
-    `if (-f ${closingFile}) { set $is_closing 1; rewrite ^ /_closing$uri last; }`,
-    'uninitialized_variable_warn off;',
-    `access_log ${failedRequestsFile} failed if=$has_failed;`,
-    ...block('location ^~ /_closing/', [
-      'internal;',
-      'keepalive_timeout 0;',
-      'rewrite ^/_closing(.*) $1 last;',
-    ]),
-  ];
+function errorPageLines(door: FrontDoor, from: number, status: number): string[] {
+  if (from === 502 && hasPassiveChecks(door)) return fallbackErrorPageLines;
+  if (from === 503 && door.limits?.enabled === true) return reserveErrorPageLines;
+  return [`error_page ${from} =${status} /_problem/${from};`];
 }
 
 function realAddressLines({ trustedProxies = [] }: FrontDoor): string[] {
@@ -331,6 +296,14 @@ function writeLocationLines(door: SplitDoor, service: string): string[] {
   ).flatMap(([head, lines]) => block(head, lines));
 }
 
+function reserveLines(door: SplitDoor, service: string): string[] {
+  const upstream = upstreamOf(service, door.upstreams);
+  const servers = door.upstreams.get(upstream) ?? [];
+  return reservesOf(door, service, upstream).flatMap((reserve) =>
+    reserveUpstreamLines(reserve, servers, door.strategy),
+  );
+}
+
 function limitedLocationLines(door: SplitDoor, service: string): string[] {
   const upstream = upstreamOf(service, door.upstreams);
   if (!door.upstreams.has(upstream) || door.limits?.enabled !== true) return [];
@@ -339,6 +312,9 @@ function limitedLocationLines(door: SplitDoor, service: string): string[] {
   return [
     ...block(`location ${afterBodyLocation(service)}`, [...proxied, ...limitLines(door, service, upstream)]),
     ...(looksForPressure(door) ? block(`location @${service}_overloaded`, overloaded) : []),
+    ...reservesOf(door, service, upstream).flatMap((reserve) =>
+      block(...reserveLocation(reserve, proxiedLines(door, service, upstream, reserve.name))),
+    ),
   ];
 }
 

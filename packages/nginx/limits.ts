@@ -3,6 +3,7 @@ import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import { bodyMapLines } from './bodies.js';
+import { reserveMapLines, useReserveLine, type Reserve } from './reserves.js';
 import { isInMonolith, limitedServices } from './routes.js';
 import { internalStatus } from './internal-statuses.js';
 import type { UpstreamServer } from './upstream.js';
@@ -34,6 +35,12 @@ const passedOn = {
   withoutReports: { orders: 1, reads: 3 },
 };
 
+/** The share of the requests that an instance runs at once, which is moved from `limit_conn` to a reserve. */
+const reservedShare = 0.5;
+
+/** Log-ins and registrations. It covers those that wait in two instances, and bounds their connections. */
+const maxPasswordRequests = 1_024;
+
 /** A single instance, such as that of search, must be able to hold as many clients as the usual pair. */
 const minInstancesForReads = 2;
 
@@ -48,21 +55,28 @@ export function limitZoneLines(door: Limited): string[] {
   if (door.limits?.enabled !== true) return [];
   const services = limitedOf(door);
   return [
-    'map $request_method $counted_read {',
-    '  GET read;',
-    '  HEAD read;',
+    '# Each key has its own places. $pipe is "p" for a pipelined request, and "." otherwise.',
+    'map "$request_method $uri" $counted_read {',
+    String.raw`  "~^(GET|HEAD) /api/(docs|openapi\.json)(/|$)" docs$pipe;`,
+    '  "~^(GET|HEAD) " read$pipe;',
     '  default "";',
     '}',
     'map "$request_method $uri" $counted_order {',
-    '  "~^POST /api/orders/?$" order;',
+    '  "~^POST /api/orders/?$" order$pipe;',
+    '  default "";',
+    '}',
+    'map "$request_method $uri" $counted_password {',
+    '  "~^POST /api/(tokens|accounts)/?$" password$pipe;',
     '  default "";',
     '}',
     ...services.map((service) => zoneLine(readZone(service), '$counted_read')),
     ...(services.includes('order') ? [zoneLine('orders', '$counted_order')] : []),
+    ...(services.includes('account') ? [zoneLine('passwords', '$counted_password')] : []),
     'limit_conn_status 503;',
     'limit_conn_log_level info;',
     '',
     ...bodyMapLines,
+    ...reserveMapLines,
   ];
 }
 
@@ -111,14 +125,54 @@ function connectionLimits(
   if (limits?.enabled !== true) return [];
   if (!isBuiltIn(service)) return [`limit_conn ${readZone(service)} ${maxOpenReadsOfAddedService};`];
   const copies = copiesOf(door, upstream);
-  return [
-    // Otherwise nginx would replace the connection of each client that gives up, and new connections would pile up in
-    // front of a busy instance, where no limit counts them. But account must notice such a client to skip its password
-    // hash, and the earlier stages must notice it so that `evolve` counts it.
-    ...(looksForPressure(door) && service !== 'account' ? ['proxy_ignore_client_abort on;'] : []),
-    `limit_conn ${readZone(service)} ${Math.ceil(Math.max(minInstancesForReads, copies) * factors.reads * limits.readsInFlight)};`,
-    ...(service === 'order' ? [`limit_conn orders ${copies * factors.orders * limits.ordersInFlight};`] : []),
+  const reads = Math.ceil(Math.max(minInstancesForReads, copies) * factors.reads * limits.readsInFlight);
+  const orders = copies * factors.orders * limits.ordersInFlight;
+  const limitTo = (total: number, zone: string, key: string, reserved: number): string[] => [
+    `limit_conn ${zone} ${total - copies * reserved};`,
+    ...(reserved > 0 ? [useReserveLine(key, reserveOf(zone))] : []),
   ];
+  // Under pressure, the reads give way to the orders, and so have no reserve.
+  const reservedReads = factors === passedOn.underPressure ? 0 : reservedOf(limits.readsInFlight);
+  return [
+    ...(ignoresClientAbort(door, service) ? ['proxy_ignore_client_abort on;'] : []),
+    ...limitTo(reads, readZone(service), '$counted_read', reservedReads),
+    ...(service === 'order'
+      ? limitTo(orders, 'orders', '$counted_order', reservedOf(limits.ordersInFlight))
+      : []),
+    ...(service === 'account' ? [`limit_conn passwords ${maxPasswordRequests};`] : []),
+  ];
+}
+
+/** The reserves of a service's limits (reserves.ts). An added service has none, since its streams are not buffered. */
+export function reservesOf(door: Limited, service: string, upstream: string): Reserve[] {
+  const { limits, upstreams } = door;
+  if (limits?.enabled !== true || !isBuiltIn(service) || !upstreams.has(upstream)) return [];
+  const newReserve = (zone: string, inFlight: number): Reserve => ({
+    name: reserveOf(zone),
+    placesPerInstance: reservedOf(inFlight),
+    ignoresClientAbort: ignoresClientAbort(door, service),
+  });
+  return [
+    newReserve(readZone(service), limits.readsInFlight),
+    ...(service === 'order' ? [newReserve('orders', limits.ordersInFlight)] : []),
+  ].filter(({ placesPerInstance }) => placesPerInstance > 0);
+}
+
+/**
+ * Otherwise nginx would replace the connection of each client that gives up, and new connections would pile up in
+ * front of a busy instance, where no limit counts them. But account must notice such a client to skip its password
+ * hash, and the earlier stages must notice it so that `evolve` counts it.
+ */
+function ignoresClientAbort(door: Limited, service: string): boolean {
+  return looksForPressure(door) && service !== 'account';
+}
+
+function reservedOf(inFlight: number): number {
+  return Math.floor(reservedShare * inFlight);
+}
+
+function reserveOf(zone: string): string {
+  return `${zone}_reserve`;
 }
 
 function copiesOf({ upstreams }: Limited, upstream: string): number {

@@ -25,6 +25,8 @@ export interface UpstreamOptions {
   readonly passiveChecks: boolean;
   /** Instances of another service that can answer too. They get requests only while no instance of this one responds. */
   readonly backups?: readonly UpstreamServer[];
+  /** Requests in flight at each instance. Absent: no limit. */
+  readonly maxConnections?: number;
 }
 
 /** Pause after a failure. It is short, since the launcher restarts an instance within a second. */
@@ -40,7 +42,7 @@ const hashUnitsAtFullWeight = 10;
 export function upstreamLines(
   service: string,
   servers: readonly UpstreamServer[],
-  { strategy, keepAlive, passiveChecks, backups = [] }: UpstreamOptions,
+  { strategy, keepAlive, passiveChecks, backups = [], maxConnections }: UpstreamOptions,
 ): string[] {
   const weights = weightsOf(servers, strategy);
   const method = servers.length > 1 ? methodLines(strategy) : [];
@@ -53,6 +55,7 @@ export function upstreamLines(
       const options = [
         ...(weight === 1 ? [] : [`weight=${weight}`]),
         ...(passiveChecks ? ['max_fails=1', `fail_timeout=${failTimeoutSeconds}s`] : ['max_fails=0']),
+        ...(maxConnections === undefined ? [] : [`max_conns=${maxConnections}`]),
         ...(down === true ? ['down'] : []),
       ];
       return `  server ${address} ${options.join(' ')};`;

@@ -29,22 +29,21 @@ async function send(text: string): Promise<Socket> {
   return socket;
 }
 
+/** Sends 50 orders and 50 reads. */
+async function countServed(): Promise<number> {
+  const orders = await door.spread(50, () => ({ path: '/api/orders', body: '{}' }));
+  return [...orders, ...(await door.spread(50))].reduce((sum, count) => sum + count);
+}
+
 it.each([
   ['their headers', order],
   ['the body of an order', `${order}Content-Length: 100\r\n\r\n{`],
   ['a chunked body', `${order}Transfer-Encoding: chunked\r\n\r\n5\r\n{`],
   ['a body that they announce with Expect', `${order}Content-Length: 100\r\nExpect: 100-continue\r\n\r\n`],
   ['the body of a GET', `${page}Content-Length: 100\r\n\r\n{`],
-  ['reading a response', `${page}\r\n`],
 ])('serves orders and pages while 5,000 clients stall in %s', async (_, text) => {
   for (let count = 0; count < stalledCount; count += 1) await send(text);
-  // Complete requests may still be in flight.
-  await door.until(async () => (await door.ask()) !== '503');
-  const served = [
-    ...(await door.spread(50, () => ({ path: '/api/orders', body: '{}' }))),
-    ...(await door.spread(50)),
-  ];
-  expect(served.reduce((sum, count) => sum + count)).toBe(100);
+  expect(await countServed()).toBe(100);
 });
 
 it('still rejects the complete orders above the limit', async () => {
@@ -62,12 +61,31 @@ it('rejects a chunked body that is too large with a problem document', async () 
   expect(String(await once(socket, 'data'))).toContain('body-too-large');
 });
 
-it('writes no line for a failed request', async () => {
+it.each([
+  ['a page', `${page}\r\n`],
+  ['the response to an order', `${order}Content-Length: 2\r\n\r\n{}`],
+])('serves orders and pages while clients that do not read %s hold all places', async (_, text) => {
+  await door.close();
+  // `limit_conn` has 44 places for reads, and 12 for orders.
+  door = await FrontDoorForTest.start(2, { enabled: true, ordersInFlight: 4, readsInFlight: 4 });
+  // More than the sockets take, and less than the buffers of nginx.
+  door.paddingBytes = 250_000;
+  for (let count = 1; count <= 60; count += 1) await once(await send(text), 'readable');
+  door.paddingBytes = 0;
+  expect(await countServed()).toBe(100);
+});
+
+it('logs a failed attempt at an instance, but neither a rejection nor the reading of a body', async () => {
+  const release = door.hold();
+  const held = Array.from({ length: 289 }, () => door.ask({ path: '/api/orders', body: '{}' }));
+  expect(await Promise.race(held)).toBe('503');
+  release();
+  await Promise.all(held);
   door.kill(0);
   door.kill(1);
-  const before = door.log;
-  for (let count = 0; count < 20; count += 1) expect(await door.ask()).toBe('502');
-  expect(door.log).toBe(before);
+  expect(await door.ask()).toBe('502');
+  await door.until(() => door.log.includes('connect() failed'));
+  expect(door.log).not.toContain('no live upstreams');
 });
 
 (hasKeepAliveMinimum(findServer('nginx')) ? describe : describe.skip)('from nginx 1.27.4 on', () => {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findServer } from '#launcher/system/find-server.js';
-import { errorLogArguments, hasKeepAliveMinimum } from '#launcher/servers/nginx.js';
+import { errorLogArguments, hasKeepAliveMinimum, inheritedMaxOpenFiles } from '#launcher/servers/nginx.js';
 import { findFreePorts } from '#launcher/system/ports.js';
 import { listProcesses } from '#launcher/system/process-table.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
@@ -44,6 +44,8 @@ export class FrontDoorForTest {
   areBroken = false;
   /** Returns true for a request that the instance accepts and never answers. */
   ignores: (address: string, request: IncomingMessage) => boolean = () => false;
+  /** Spaces at the end of each response. */
+  paddingBytes = 0;
   /** What nginx has written to its log. */
   log = '';
   /** For the next configuration. */
@@ -191,7 +193,7 @@ export class FrontDoorForTest {
 
   private async answerWith(response: ServerResponse, address: string): Promise<void> {
     await this.gate;
-    setTimeout(() => response.end(address), this.tookMs.get(address) ?? 0);
+    setTimeout(() => response.end(address + ' '.repeat(this.paddingBytes)), this.tookMs.get(address) ?? 0);
   }
 
   private async strategy(): Promise<string | null> {
@@ -205,6 +207,7 @@ export class FrontDoorForTest {
       listen: `127.0.0.1:${this.port}`,
       workers: 1,
       hasKeepAliveMinimum: hasKeepAliveMinimum(findServer('nginx')),
+      maxOpenFiles: inheritedMaxOpenFiles(),
       upstreamKeepAlive: 16,
       trustedProxies: this.trustedProxies,
       orderDeadlineMs: 2_000,

@@ -2,25 +2,21 @@ import { readFileSync } from 'node:fs';
 
 import type { View } from '#contract/membership/view.js';
 import { ViewWatcher } from '#service-kit/membership/view-watcher.js';
-import { FrontDoorFollower } from '#nginx/front-door-follower.js';
+import { FrontDoorFollower, type Nginx } from '#nginx/front-door-follower.js';
 import type { FrontDoor } from '#nginx/front-door.js';
 
 import { FrontDoorDrains } from './front-door-drains.js';
 import type { PlannedService } from '../plan/plan.js';
-import { nginxOf } from './nginx.js';
 import type { StateFolder } from '../state/state-folder.js';
-import type { ProcessPlan } from '../supervisor/process-supervisor.js';
 
 interface FrontDoorWatchParts {
-  readonly nginx: ProcessPlan;
+  readonly nginx: Nginx;
   readonly planned: FrontDoor;
   readonly keepShare: number;
   readonly services: readonly PlannedService[];
   /** Address at which nginx reaches the instance that has this one. */
   readonly entranceOf: (address: string) => string;
   readonly state: StateFolder;
-  /** Reloads the configuration of nginx. */
-  readonly reload: () => void;
   readonly onLine: (text: string) => void;
 }
 
@@ -32,8 +28,8 @@ export interface FrontDoorWatch {
 
 /** Updates the upstreams of nginx from the view of the control plane, which nginx cannot read, or else from drains. */
 export function watchFrontDoor(parts: FrontDoorWatchParts): FrontDoorWatch {
-  const { nginx, planned, keepShare, services, entranceOf, state, reload, onLine } = parts;
-  const follower = new FrontDoorFollower({ planned, keepShare, nginx: nginxOf(nginx, reload), onLine });
+  const { nginx, planned, keepShare, services, entranceOf, state, onLine } = parts;
+  const follower = new FrontDoorFollower({ planned, keepShare, nginx, onLine });
   const followView = (view: View): void => {
     const members = view.members.map((member) => ({
       ...member,

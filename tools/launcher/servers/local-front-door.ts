@@ -1,21 +1,17 @@
-import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import {
-  closingFile,
-  failedRequestsFile,
-  renderFrontDoor,
-  revisionHeader,
-  type FrontDoor,
-} from '#nginx/front-door.js';
+import { closingFile, failedRequestsFile } from '#nginx/closing.js';
+import { renderFrontDoor, revisionHeader, type FrontDoor } from '#nginx/front-door.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { DataFolders } from '../state/data-folder.js';
+import { ClosingConnections } from './closing-connections.js';
 import type { FrontDoorDrains } from './front-door-drains.js';
 import { watchFrontDoor, type FrontDoorWatch } from './front-door-watch.js';
-import { hasKeepAliveMinimum, nginxOf, planNginx } from './nginx.js';
+import { hasKeepAliveMinimum, inheritedMaxOpenFiles, nginxOf, planNginx } from './nginx.js';
 import type { PlannedStage } from '../plan/plan.js';
 import type { ProcessPlan, ProcessSupervisor } from '../supervisor/process-supervisor.js';
 import { findServer } from '../system/find-server.js';
@@ -46,8 +42,11 @@ export class LocalFrontDoor {
   private watch: FrontDoorWatch | undefined;
   private revision = 0;
   private formerWorkers: ProcessId[] = [];
+  private readonly closing: ClosingConnections;
 
-  constructor(private readonly parts: FrontDoorParts) {}
+  constructor(private readonly parts: FrontDoorParts) {
+    this.closing = new ClosingConnections(join(parts.folders.dataFolder, 'nginx', closingFile));
+  }
 
   get drains(): FrontDoorDrains | undefined {
     return this.watch?.drains;
@@ -67,7 +66,14 @@ export class LocalFrontDoor {
     const { keepShare } = stage.values.heartbeat;
     const { services } = stage.plan;
     const reload = (): void => supervisor.signal(nginx.name, 'SIGHUP');
-    this.watch = watchFrontDoor({ nginx, planned, keepShare, services, entranceOf, state, reload, onLine });
+    const releaseClients = async (): Promise<void> => {
+      if (planned.hasKeepAliveMinimum === true) return;
+      // Only `evolve` reads these lines.
+      if (!this.closing.isHeld) this.forgetFailedRequests();
+      await this.closing.beforeReload();
+    };
+    const control = { ...nginxOf(nginx, reload), releaseClients };
+    this.watch = watchFrontDoor({ nginx: control, planned, keepShare, services, entranceOf, state, onLine });
   }
 
   /**
@@ -82,10 +88,7 @@ export class LocalFrontDoor {
 
   /** Without keep-alive, a reload finds no idle connection that a client might be about to use. */
   keepConnections(isKept: boolean): void {
-    if (this.nginx === undefined) return;
-    const path = join(this.nginx.workingFolder, closingFile);
-    if (isKept) rmSync(path, { force: true });
-    else writeFileSync(path, '');
+    if (this.nginx !== undefined) this.closing.hold(!isKept);
   }
 
   forgetFailedRequests(): void {
@@ -148,6 +151,7 @@ export class LocalFrontDoor {
       consoleUrl,
       upstreams,
       hasKeepAliveMinimum: hasKeepAliveMinimum(findServer('nginx')),
+      maxOpenFiles: inheritedMaxOpenFiles(),
       revision: ++this.revision,
     };
   }

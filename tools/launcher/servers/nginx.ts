@@ -45,6 +45,12 @@ export function hasKeepAliveMinimum(command: string): boolean {
   return version.localeCompare('1.27.4', 'en', { numeric: true }) >= 0;
 }
 
+/** The limit of open files that a child process gets. Node.js has raised it to the hard limit at its own start. */
+export function inheritedMaxOpenFiles(): number {
+  const limit = execFileSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'utf8' }).trim();
+  return limit === 'unlimited' ? Infinity : Number(limit);
+}
+
 const testTimeoutMs = 5_000;
 
 /** nginx of this plan. It can reload its configuration while it runs. */

@@ -38,8 +38,11 @@ const passedOn = {
 /** The share of the requests that an instance runs at once, which is moved from `limit_conn` to a reserve. */
 const reservedShare = 0.5;
 
-/** Log-ins and registrations. It covers those that wait in two instances, and bounds their connections. */
-const maxPasswordRequests = 1_024;
+/**
+ * Log-ins and registrations wait for their turn, in order of arrival. A quick rejection would make the clients of a flood
+ * ask again at once, which takes the CPU time of the orders. The rate is several times what the instances can hash.
+ */
+const passwords = { perSecond: 200, burst: 100, maxWaiting: 6_000 };
 
 /** A single instance, such as that of search, must be able to hold as many clients as the usual pair. */
 const minInstancesForReads = 2;
@@ -66,14 +69,18 @@ export function limitZoneLines(door: Limited): string[] {
     '  default "";',
     '}',
     'map "$request_method $uri" $counted_password {',
-    '  "~^POST /api/(tokens|accounts)/?$" password$pipe;',
+    '  "~^POST /api/(tokens|accounts)/?$" password;',
     '  default "";',
     '}',
     ...services.map((service) => zoneLine(readZone(service), '$counted_read')),
     ...(services.includes('order') ? [zoneLine('orders', '$counted_order')] : []),
-    ...(services.includes('account') ? [zoneLine('passwords', '$counted_password')] : []),
+    ...(services.includes('account')
+      ? [`limit_req_zone $counted_password zone=passwords:${zoneSize} rate=${passwords.perSecond}r/s;`]
+      : []),
     'limit_conn_status 503;',
     'limit_conn_log_level info;',
+    'limit_req_status 503;',
+    'limit_req_log_level info;',
     '',
     ...bodyMapLines,
     ...reserveMapLines,
@@ -139,7 +146,9 @@ function connectionLimits(
     ...(service === 'order'
       ? limitTo(orders, 'orders', '$counted_order', reservedOf(limits.ordersInFlight))
       : []),
-    ...(service === 'account' ? [`limit_conn passwords ${maxPasswordRequests};`] : []),
+    ...(service === 'account'
+      ? [`limit_req zone=passwords burst=${passwords.maxWaiting} delay=${passwords.burst};`]
+      : []),
   ];
 }
 

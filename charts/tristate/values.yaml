@@ -368,7 +368,7 @@ resources:
     limits: { memory: 128Mi }
   nginx:
     requests: { cpu: 15m, memory: 24Mi }
-    # Each of 8,192 connections can stall with a body of 64 KiB.
+    # 5,000 clients that stall with the largest headers and bodies take about 525 MiB.
     limits: { memory: 768Mi }
   frontDoor:
     requests: { cpu: 15m, memory: 64Mi }

@@ -113,7 +113,7 @@ describe('the front door', () => {
     const rendered = renderFrontDoor({ ...services, upstreams });
     const limitsOf = (location: string): string[] => {
       const [, lines = ''] = rendered.split(`location ${location} {`);
-      return lines.slice(0, lines.indexOf('\n    }')).match(/limit_conn .*;/g) ?? [];
+      return lines.slice(0, lines.indexOf('\n    }')).match(/limit_conn (?!pipelined).*;/g) ?? [];
     };
     expect(limitsOf('~ "^/api/orders(/|$)"')).toEqual([
       'limit_conn order_reads 1408;',
@@ -122,7 +122,7 @@ describe('the front door', () => {
     // With these reserves at two instances, the sums are 1536 and 256.
     expect(rendered).toMatch(/upstream order_reads_reserve {[^}]+max_conns=64;/);
     expect(rendered).toMatch(/upstream orders_reserve {[^}]+max_conns=32;/);
-    expect(rendered).toMatch(/@account_reads_reserve; }\s+limit_req zone=passwords /);
+    expect(limitsOf('@account_with_body')).toContain('limit_conn passwords 400;');
     expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 128;', 'limit_conn orders 192;']);
     expect(/location ~ "\^\/control[^}]+limit_conn/.test(renderFrontDoor(services))).toBe(false);
   });

@@ -33,6 +33,7 @@ import {
   looksForPressure,
   pressureLines,
 } from './limits.js';
+import { passwordRejectionLines } from './passwords.js';
 import { frontDoorProblems, problemBody } from './problems.js';
 import { reserveErrorPageLines, reserveLocation, reserveUpstreamLines } from './reserves.js';
 import { isInMonolith, isLimited, limitedServices, routesOf, type Route } from './routes.js';
@@ -312,6 +313,7 @@ function limitedLocationLines(door: SplitDoor, service: string): string[] {
   return [
     ...block(`location ${afterBodyLocation(service)}`, [...proxied, ...limitLines(door, service, upstream)]),
     ...(looksForPressure(door) ? block(`location @${service}_overloaded`, overloaded) : []),
+    ...(service === 'account' ? passwordRejectionLines : []),
     ...reservesOf(door, service, upstream).flatMap((reserve) =>
       block(...reserveLocation(reserve, proxiedLines(door, service, upstream, reserve.name))),
     ),

@@ -3,6 +3,7 @@ import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
 import { bodyMapLines } from './bodies.js';
+import { passwordLimitLines, passwordZoneLines } from './passwords.js';
 import { reserveMapLines, useReserveLine, type Reserve } from './reserves.js';
 import { isInMonolith, limitedServices } from './routes.js';
 import { internalStatus } from './internal-statuses.js';
@@ -38,11 +39,8 @@ const passedOn = {
 /** The share of the requests that an instance runs at once, which is moved from `limit_conn` to a reserve. */
 const reservedShare = 0.5;
 
-/**
- * Log-ins and registrations wait for their turn, in order of arrival. A quick rejection would make the clients of a flood
- * ask again at once, which takes the CPU time of the orders. The rate is several times what the instances can hash.
- */
-const passwords = { perSecond: 200, burst: 100, maxWaiting: 6_000 };
+/** Of all services together. Otherwise each client that does not read could start a long series of requests. */
+const maxPipelined = 64;
 
 /** A single instance, such as that of search, must be able to hold as many clients as the usual pair. */
 const minInstancesForReads = 2;
@@ -72,15 +70,13 @@ export function limitZoneLines(door: Limited): string[] {
     '  "~^POST /api/(tokens|accounts)/?$" password;',
     '  default "";',
     '}',
+    'map $pipe $counted_pipelined { p pipelined; }',
+    zoneLine('pipelined', '$counted_pipelined'),
     ...services.map((service) => zoneLine(readZone(service), '$counted_read')),
     ...(services.includes('order') ? [zoneLine('orders', '$counted_order')] : []),
-    ...(services.includes('account')
-      ? [`limit_req_zone $counted_password zone=passwords:${zoneSize} rate=${passwords.perSecond}r/s;`]
-      : []),
+    ...(services.includes('account') ? passwordZoneLines : []),
     'limit_conn_status 503;',
     'limit_conn_log_level info;',
-    'limit_req_status 503;',
-    'limit_req_log_level info;',
     '',
     ...bodyMapLines,
     ...reserveMapLines,
@@ -142,13 +138,12 @@ function connectionLimits(
   const reservedReads = factors === passedOn.underPressure ? 0 : reservedOf(limits.readsInFlight);
   return [
     ...(ignoresClientAbort(door, service) ? ['proxy_ignore_client_abort on;'] : []),
+    `limit_conn pipelined ${maxPipelined};`,
     ...limitTo(reads, readZone(service), '$counted_read', reservedReads),
     ...(service === 'order'
       ? limitTo(orders, 'orders', '$counted_order', reservedOf(limits.ordersInFlight))
       : []),
-    ...(service === 'account'
-      ? [`limit_req zone=passwords burst=${passwords.maxWaiting} delay=${passwords.burst};`]
-      : []),
+    ...(service === 'account' ? passwordLimitLines : []),
   ];
 }
 

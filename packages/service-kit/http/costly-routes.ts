@@ -7,7 +7,7 @@ const maxWaitMs = 2_000;
 /** The routes that need no token and cost far more than a page. Their paces share nothing with orders and pages. */
 export class CostlyRoutes {
   /** Each request costs a query, even if its password is never hashed. */
-  private readonly passwords = new Pace({ perSecond: 200, burst: 50, maxWaitMs });
+  private readonly passwords = new Pace({ perSecond: 100, burst: 100, maxWaitMs });
   /** The kernel keeps up to 2 MB for each client that does not read its file. */
   private readonly files = new Pace({ perSecond: 10, burst: 30, maxWaitMs });
   private readonly paces = new Map([

@@ -56,6 +56,15 @@ it('still rejects the complete orders above the limit', async () => {
   expect(await Promise.all(held)).not.toContain('503');
 });
 
+it('rejects the log-ins above their own limit with a problem document, and still passes orders on', async () => {
+  door.ignores = (_, { url }) => url === '/api/tokens';
+  const logIn = 'POST /api/tokens HTTP/1.1\r\nHost: shop\r\nContent-Length: 2\r\n\r\n{}';
+  for (let count = 0; count < 400; count += 1) await send(logIn);
+  await door.until(() => door.asked === 400);
+  expect(String(await once(await send(logIn), 'data'))).toMatch(/^HTTP.1.1 503 [^]*"overloaded"/);
+  expect(await countServed()).toBe(100);
+});
+
 it('rejects a chunked body that is too large with a problem document', async () => {
   const socket = await send(`${order}Transfer-Encoding: chunked\r\n\r\n20000\r\n${'x'.repeat(0x20000)}`);
   expect(String(await once(socket, 'data'))).toContain('body-too-large');

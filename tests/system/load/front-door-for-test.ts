@@ -213,6 +213,7 @@ export class FrontDoorForTest {
       orderDeadlineMs: 2_000,
       strategy,
       upstreams: new Map([
+        ['account', servers],
         ['inventory', servers],
         ['order', servers],
         // Only a control plane reports overloaded instances. These tests do not need it.

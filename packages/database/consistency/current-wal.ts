@@ -4,14 +4,14 @@ import type { Members } from '../postgres/members.js';
 /**
  * Location of a position in the log of the current epoch: its LSN, since LSNs continue across epochs.
  *
- * `lost`: a failover cut the log off before this position. `ahead`: this process does not know the epoch yet,
+ * `lost`: a failover or a restore cut the log off before this position. `ahead`: this process does not know the epoch yet,
  * or the position, so that only the primary is certain to show it.
  */
 export type WalLocation = bigint | 'lost' | 'ahead';
 
 /** The write-ahead log since the latest failover. */
 export class CurrentWal {
-  constructor(private readonly members: Pick<Members, 'epoch' | 'endOf' | 'wasKeptWhole'>) {}
+  constructor(private readonly members: Pick<Members, 'epoch' | 'endOf' | 'wasKeptWhole' | 'wasReplaced'>) {}
 
   get epoch(): number {
     return this.members.epoch;
@@ -22,6 +22,7 @@ export class CurrentWal {
     const { epoch: current } = this.members;
     if (epoch > current) return 'ahead';
     if (epoch === current) return lsn === unplacedLsn ? 'ahead' : lsn;
+    if (this.members.wasReplaced?.(epoch) === true) return 'lost';
     let location = lsn;
     // A later epoch may have begun before the end of the one before.
     for (let ended = epoch; ended < current; ended += 1) {

@@ -247,7 +247,7 @@ function sourceHeaders({ servers, cacheAgeMs }: RequestReads): Record<string, st
 export function sessionLost(): Problem {
   return new Problem(
     'session-lost',
-    'A failover may have removed a write that the client has made or seen. Leave X-Session out to start a new session, and ' +
+    'A failover or a restore may have removed a write that the client has made or seen. Leave X-Session out to start a new session, and ' +
       'read the data again.',
   );
 }

@@ -16,7 +16,7 @@ import { clusterDatabase } from './replication-names.js';
 import type { ServerPool } from './server-pool.js';
 import { ServerPools } from './server-pools.js';
 import { judge, lagMsOf, leaseStateOf, type Judgement, type ServerStatus } from './server-status.js';
-import { endOfEpoch } from './timelines.js';
+import { EpochHistory } from './epoch-history.js';
 import { waitForStart } from './wait-for-start.js';
 
 /** Interval of the probes of the primary while the process works, and of the replicas while requests read them. */
@@ -52,9 +52,7 @@ export class ClusterMonitor implements PrimarySource, Members {
   outages = 0;
   private readonly servers: readonly Server[];
   private readonly byName: ReadonlyMap<string, Server>;
-  private readonly starts = new Map<number, bigint>();
-  /** The epochs that began with a synchronous failover. */
-  private readonly lossless = new Set<number>();
+  private readonly epochs = new EpochHistory();
   private readonly listeners: ((epoch: number) => void)[] = [];
   private readonly sharedDatabases: SharedClusterDatabase[] = [];
   private readonly pace = new ProbePace();
@@ -138,14 +136,15 @@ export class ClusterMonitor implements PrimarySource, Members {
   }
 
   endOf(epoch: number): bigint | undefined {
-    return endOfEpoch(this.starts, epoch);
+    return this.epochs.endOf(epoch);
+  }
+
+  wasReplaced(epoch: number): boolean {
+    return this.epochs.wasReplaced(epoch);
   }
 
   wasKeptWhole(epoch: number): boolean {
-    const end = this.endOf(epoch);
-    return [...this.starts].every(
-      ([later, beganAt]) => later <= epoch || beganAt !== end || this.lossless.has(later),
-    );
+    return this.epochs.wasKeptWhole(epoch);
   }
 
   onEpoch(listener: (epoch: number) => void): void {
@@ -201,7 +200,7 @@ export class ClusterMonitor implements PrimarySource, Members {
         member,
         connectionString: connectionStringOf(this.config.connectionString, member, clusterDatabase),
         applicationName,
-        knownEpoch: () => Math.max(0, ...this.starts.keys()),
+        knownEpoch: () => this.epochs.latest,
         heard: (status, starts) => this.hear(server, status, starts),
         lost: (why) => this.lose(server, why),
       }),
@@ -268,10 +267,7 @@ export class ClusterMonitor implements PrimarySource, Members {
   }
 
   private hear(server: Server, status: ServerStatus, starts: EpochStarts): void {
-    for (const [epoch, beganAt, isLossless] of starts) {
-      this.starts.set(epoch, beganAt);
-      if (isLossless === true) this.lossless.add(epoch);
-    }
+    this.epochs.add(starts);
     server.status = status;
     this.metrics.traffic.noteServer(server.member.name, 'responding');
     if (server.member.name === this.primary?.name) this.awaitsProbe = false;

@@ -26,6 +26,11 @@ export interface Members {
    * Absent for external servers, whose failovers the shop does not know.
    */
   wasKeptWhole?(epoch: number): boolean;
+  /**
+   * True if a restore has returned to data from before this epoch. The present log then has no write of this epoch, whatever
+   * its position. Absent for external servers.
+   */
+  wasReplaced?(epoch: number): boolean;
   /** The listener runs before this process sends the first statement of the new epoch. */
   onEpoch(listener: (epoch: number) => void): void;
 }

@@ -49,8 +49,8 @@ interface ServerProbeRow {
     duration_ms?: number;
     confirmed_xid?: string | null;
   } | null;
-  /** The third value is null in the table of an earlier release. */
-  began: [epoch: number, beganAt: string, isLossless: boolean | null][] | null;
+  /** The last two values are null if the table lacks their columns. */
+  began: [epoch: number, beganAt: string, isLossless: boolean | null, isRestore: boolean | null][] | null;
 }
 
 const probeText = `
@@ -60,15 +60,21 @@ const probeText = `
          lease.epoch, lease.primary_name, lease.synchronous, lease.synchronous_replicas,
          (extract(epoch FROM lease.expires_at - clock_timestamp()) * 1000)::float8 AS left_ms,
          (extract(epoch FROM lease.renewed_at) * 1000)::float8 AS renewed_at_ms, to_jsonb(lease) AS counted,
-         (SELECT json_agg(json_build_array(epoch, began_at_lsn::text, to_jsonb(epochs) -> 'is_lossless'))
+         (SELECT json_agg(json_build_array(epoch, began_at_lsn::text, to_jsonb(epochs) -> 'is_lossless',
+                                           to_jsonb(epochs) -> 'is_restore'))
           FROM epochs WHERE epoch > $1) AS began
   FROM (SELECT) AS here LEFT JOIN lease ON true`;
 
 /**
  * The position at which each epoch began, where the log of the epoch before was cut off. `isLossless` is true if
- * that cut has removed no acknowledged commit.
+ * that cut has removed no acknowledged commit. `isRestore` is true if a restore has begun the epoch.
  */
-export type EpochStarts = readonly (readonly [epoch: number, beganAt: bigint, isLossless?: boolean])[];
+export type EpochStarts = readonly (readonly [
+  epoch: number,
+  beganAt: bigint,
+  isLossless?: boolean,
+  isRestore?: boolean,
+])[];
 
 export interface ServerProbeParts {
   readonly member: DatabaseMember;
@@ -194,7 +200,8 @@ export class ServerProbe {
     const leaseMs = inRecovery ? 0 : (row.counted?.duration_ms ?? 0);
     this.answerTimeoutMs = Math.max(minAnswerTimeoutMs, silentShareOfLease * leaseMs);
     const starts = (row.began ?? []).map(
-      ([epoch, beganAt, isLossless]) => [epoch, parseLsn(beganAt), isLossless === true] as const,
+      ([epoch, beganAt, isLossless, isRestore]) =>
+        [epoch, parseLsn(beganAt), isLossless === true, isRestore === true] as const,
     );
     heard({ member: member.name, sentAtMs, clockMs, inRecovery, lsn, lease, positions }, starts);
   }

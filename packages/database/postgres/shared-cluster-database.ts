@@ -74,6 +74,10 @@ export class SharedClusterDatabase implements PrimarySource, Members {
     return this.cluster.endOf(epoch);
   }
 
+  wasReplaced(epoch: number): boolean {
+    return this.cluster.wasReplaced?.(epoch) === true;
+  }
+
   wasKeptWhole(epoch: number): boolean {
     return this.cluster.wasKeptWhole?.(epoch) === true;
   }

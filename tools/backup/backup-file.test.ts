@@ -25,7 +25,11 @@ const sourceOf = (...archives) => ({
   facts,
   async copy(writer) {
     for (const [cluster, content] of archives)
-      await writer.add(cluster, Readable.from([content]), () => undefined);
+      await writer.add(
+        cluster,
+        () => Readable.from([content]),
+        () => undefined,
+      );
     return 0;
   },
 });
@@ -38,7 +42,7 @@ const twoClusters = sourceOf(
 it('returns the archives of each cluster in their order', async () => {
   await writeBackup(file, twoClusters, progress);
   const { clusters, stage } = await openBackup([file], progress);
-  const textsOf = ({ archives }) =>
+  const textsOf = ({ copies: [{ archives }] }) =>
     Promise.all(archives.map(async (read) => String(gunzipSync(await buffer(read())))));
   expect(await Promise.all(clusters.map(textsOf))).toEqual([['base', 'log'], ['other']]);
   expect([stage, clusters[0].unpackedBytes]).toEqual([9, 7]);

@@ -13,6 +13,7 @@ import { z } from 'zod';
 import { errorCode } from '#client/error-code.js';
 import { Failure } from '#client/failure.js';
 import { placeSchema, type Archive, type Backup } from './backup.js';
+import { repeatIfCut } from './shell.js';
 
 const signature = 'tristate backup ';
 const firstLine = `${signature}1\n`;
@@ -51,20 +52,23 @@ export class BackupWriter {
 
   /** Creates a new file that only its owner can read. */
   static async create(path: string): Promise<BackupWriter> {
-    const writer = new BackupWriter(await open(path, 'wx', 0o600));
+    const writer = new BackupWriter(await open(path, 'ax', 0o600));
     await writer.write(Buffer.from(firstLine));
     return writer;
   }
 
-  async add(cluster: string, archive: AsyncIterable<Buffer>, onProgress: () => void): Promise<void> {
-    const hash = createHash('sha256');
+  add(cluster: string, archive: Archive, onProgress: () => void): Promise<void> {
     const start = this.bytes;
-    for await (const chunk of archive) {
-      hash.update(chunk);
-      await this.write(chunk);
-      onProgress();
-    }
-    this.archives.push({ cluster, bytes: this.bytes - start, sha256: hash.digest('hex') });
+    return repeatIfCut(async () => {
+      await this.file.truncate((this.bytes = start));
+      const hash = createHash('sha256');
+      for await (const chunk of archive()) {
+        hash.update(chunk);
+        await this.write(chunk);
+        onProgress();
+      }
+      this.archives.push({ cluster, bytes: this.bytes - start, sha256: hash.digest('hex') });
+    });
   }
 
   /** The file is on the disk when this returns. */
@@ -134,8 +138,12 @@ function percentOf(total: number, report: Report): (bytes: number) => void {
   return (bytes) => report(`${Math.floor(((done += bytes) / total) * 100)} %`);
 }
 
+export const damagedCode = 'damaged-backup';
+
 const damaged = (name: string): Failure =>
-  new Failure(`${name} is cut off or altered: its content does not match its checksums. Use another copy.`);
+  new Failure(`${name} is cut off or altered: its content does not match its checksums. Use another copy.`, {
+    code: damagedCode,
+  });
 
 function explainGzipError(name: string): (error: unknown) => never {
   return (error) => {
@@ -143,38 +151,34 @@ function explainGzipError(name: string): (error: unknown) => never {
   };
 }
 
-async function readManifest(path: string, name: string): Promise<{ manifest: Manifest; id: string }> {
+async function readManifest(path: string): Promise<{ manifest: Manifest; id: string }> {
   const file = await open(path);
   try {
     const { size } = await file.stat();
-    if (size < firstLine.length + lastLineLength) throw damaged(name);
+    if (size < firstLine.length + lastLineLength) throw damaged(path);
     if ((await readAt(file, 0, firstLine.length)).toString() !== firstLine)
-      throw new Failure(`${name} is altered, or was written by a later version of Tristate.`);
+      throw new Failure(`${path} is altered, or was written by a later version of Tristate.`);
     const lastLine = await readAt(file, size - lastLineLength, lastLineLength);
     const [, digits, id] = /^\n(\d+) (\w+)\n$/.exec(lastLine.toString()) ?? [];
     const start = size - lastLineLength - Number(digits);
-    if (id === undefined || Number(digits) > maxManifestBytes || start < 0) throw damaged(name);
+    if (id === undefined || Number(digits) > maxManifestBytes || start < 0) throw damaged(path);
     const text = await readAt(file, start, Number(digits));
-    if (sha256(text) !== id) throw damaged(name);
+    if (sha256(text) !== id) throw damaged(path);
     const manifest = manifestSchema.parse(JSON.parse(text.toString()));
     if (manifest.archives.reduce((end, { bytes }) => end + bytes, firstLine.length) !== start)
-      throw damaged(name);
+      throw damaged(path);
     return { manifest, id };
   } finally {
     await file.close();
   }
 }
 
-/**
- * Reads the whole file, and checks every byte.
- * @param name names the file in messages
- */
+/** Reads the whole file, and checks every byte. */
 export async function readBackupFile(
   path: string,
   report: Report,
-  name = path,
 ): Promise<Backup & Pick<Manifest, 'version'>> {
-  const { manifest, id } = await readManifest(path, name);
+  const { manifest, id } = await readManifest(path);
   const { archives, place, ...facts } = manifest;
   const onBytes = percentOf(
     archives.reduce((sum, { bytes }) => sum + bytes, 0),
@@ -183,17 +187,26 @@ export async function readBackupFile(
   const clusters = new Map<string, { name: string; archives: Archive[]; unpackedBytes: number }>();
   let start = firstLine.length;
   for (const { cluster, bytes, sha256: expected } of archives) {
-    if (bytes === 0) throw damaged(name);
+    if (bytes === 0) throw damaged(path);
     const archive = archiveAt(path, start, bytes);
-    const { unpackedBytes, checksum } = await measure(archive, onBytes).catch(explainGzipError(name));
-    if (checksum !== expected) throw damaged(name);
+    const { unpackedBytes, checksum } = await measure(archive, onBytes).catch(explainGzipError(path));
+    if (checksum !== expected) throw damaged(path);
     const found = clusters.get(cluster) ?? { name: cluster, archives: [], unpackedBytes: 0 };
     found.archives.push(archive);
     found.unpackedBytes += unpackedBytes;
     clusters.set(cluster, found);
     start += bytes;
   }
-  return { ...facts, name, id, places: [place], clusters: [...clusters.values()] };
+  return {
+    ...facts,
+    name: path,
+    id,
+    places: [place],
+    clusters: Array.from(clusters.values(), ({ archives: own, ...cluster }) => ({
+      ...cluster,
+      copies: [{ archives: own }],
+    })),
+  };
 }
 
 /** Reads a backup of 0.9.0 in containers: the output of pg_basebackup, which begins with the file `backup_label`. */
@@ -205,12 +218,13 @@ export async function readBaseBackup(path: string, bytes: number, report: Report
         `${path} is a compressed file, but no backup of a shop. If you have compressed a backup, unpack it first.`,
       );
   };
-  const { unpackedBytes } = await measure(archive, percentOf(bytes, report), checkStart).catch(
+  const { unpackedBytes, checksum } = await measure(archive, percentOf(bytes, report), checkStart).catch(
     explainGzipError(path),
   );
   return {
     name: path,
     places: ['kubernetes', 'compose'],
-    clusters: [{ name: undefined, archives: [archive], unpackedBytes }],
+    id: checksum,
+    clusters: [{ name: undefined, copies: [{ archives: [archive] }], unpackedBytes }],
   };
 }

@@ -8,11 +8,19 @@ export type Place = z.infer<typeof placeSchema>;
 /** A tar archive, compressed with gzip. */
 export type Archive = () => AsyncIterable<Buffer>;
 
+export interface ServerCopy {
+  /** Unpacked in this order, the archives give a data folder whose log is yet to be replayed. */
+  readonly archives: readonly Archive[];
+  /** Only of a server's folder: the name of that member. */
+  readonly server?: string;
+  readonly isReplica?: boolean;
+}
+
 export interface ClusterBackup {
   /** Undefined for an archive of 0.9.0, which does not name its cluster. */
   readonly name: string | undefined;
-  /** Unpacked in this order, the archives give a data folder whose log is yet to be replayed. */
-  readonly archives: readonly Archive[];
+  /** A file has one copy. A folder has a copy for each server, with the most promising copy first. */
+  readonly copies: readonly ServerCopy[];
   readonly unpackedBytes: number;
 }
 
@@ -31,8 +39,10 @@ export interface Backup {
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** Only of a folder: the paths of the store's data, which has the settings of run time. */
   readonly store?: readonly string[];
-  /** The checksum of a file's content. */
+  /** The checksum of a file's content, or the name of a set. */
   readonly id?: string;
+  /** True for data that a restore has set aside in the shop to which it now returns. */
+  readonly isOwnSet?: boolean;
 }
 
 const placeTexts: Readonly<Record<Place, string>> = {
@@ -55,4 +65,21 @@ export function ownDatabaseRefusal(): Failure {
 
 export function mebibytes(bytes: number): string {
   return `${Math.ceil(bytes / 2 ** 20).toLocaleString('en')} MiB`;
+}
+
+const secretFiles = [
+  [
+    /^secrets\/(token|session)-key$/,
+    'the keys that sign log-ins and sessions, with which anybody can act as any customer',
+  ],
+  [/^secrets\/database-/, 'the passwords of the databases, in clear'],
+  [/^secrets\/users\.json$/, 'the passwords of the demo users, in clear'],
+] as const;
+
+export function listSecrets({ files = {} }: Backup): string[] {
+  const paths = Object.keys(files);
+  return [
+    'the password hashes of all customers and database roles',
+    ...secretFiles.flatMap(([pattern, text]) => (paths.some((path) => pattern.test(path)) ? text : [])),
+  ];
 }

@@ -8,35 +8,18 @@ import { randomBytes } from 'node:crypto';
 import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { serverName } from '#contract/database/cluster-names.js';
-import { mebibytes } from './backup.js';
+import { mebibytes, type Archive } from './backup.js';
 import type { BackupWriter } from './backup-file.js';
-import { pauseOrders, type Gates } from './pause-orders.js';
+import { HalfDoneOrders, lacksCoordinator } from './half-done-orders.js';
+import { pauseOrders, Relays } from './pause-orders.js';
+import type { RunningCluster, RunningShop } from './running-shop.js';
 import { bash, type Shell, type Words } from './shell.js';
-import {
-  countOrders,
-  joinCounts,
-  listDatabases,
-  Session,
-  sqlOfServer,
-  type OrderCounts,
-  type RunningServer,
-} from './sql.js';
+import { countOrders, joinCounts, listDatabases, Session, sqlOfServer, type OrderCounts } from './sql.js';
 
-export interface RunningCluster {
-  readonly name: string;
-  readonly primary: RunningServer;
-}
-
-export interface CopyOptions {
-  readonly stage: number;
-  readonly clusters: readonly RunningCluster[];
-  readonly findGates: () => Promise<Gates>;
-}
-
-/** At these stages an order is several transactions, and no coordinator finishes it after a restore. */
-const stagesWithoutCoordinator = [8, 9];
 const lockNotAvailable = '55P03';
 const maxLockAttempts = 10;
+const abandonedAfterSeconds = 5;
+const maxResumeMs = 30_000;
 
 /**
  * Blocks all writes to the session's database. The wait is short, because a prepared transaction in this database may
@@ -51,9 +34,29 @@ const lockTables = `
         AND relnamespace NOT IN ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)), 'SELECT');
   END $$`;
 
-/** Writes these files of a folder as an archive. The fastest compression keeps up with the disk. */
+/** `tar -h` stores what a link leads to, such as a pg_wal on another disk. The fastest compression keeps up with the disk. */
+const pack = `
+  cd "$1"; shift
+  refuse() { echo "$*" >&2; exit 1; }
+  [ -z "$(ls pg_tblspc)" ] || refuse 'It has a tablespace, which a backup cannot contain. Use pg_basebackup.'
+  broken=$(find -L "$@" -type l)
+  [ -z "$broken" ] || refuse "The link $PWD/\${broken#./} leads nowhere, so the copy would be incomplete."
+  COPYFILE_DISABLE=1 tar -chf - "$@" | gzip -1`;
+
+/** Writes these files of a server's folder as an archive without links. */
 export function packFiles(shell: Shell, folder: string, names: Words): AsyncIterable<Buffer> {
-  return shell.stream(bash('cd "$1"; shift; COPYFILE_DISABLE=1 tar -cf - "$@" | gzip -1', folder, ...names));
+  return shell.stream(bash(pack, folder, ...names));
+}
+
+/** pg_basebackup follows only the link pg_wal, and skips any other link with a mere warning. */
+async function refuseLinks(shell: Shell, folder: string): Promise<void> {
+  // `find` complains about the files that the server deletes meanwhile.
+  const script = 'find "$1/" -type l ! -name pg_wal 2>/dev/null || true';
+  const [link = ''] = (await shell.run(bash(script, folder))).split('\n');
+  if (link !== '')
+    throw new Failure(
+      `${link} on ${shell.name} is a link, which the backup of a running server would lack. Put the files themselves there.`,
+    );
 }
 
 class ClusterCopy {
@@ -66,10 +69,15 @@ class ClusterCopy {
   ) {}
 
   /** The slot keeps the log from being recycled. It is temporary, so a killed backup leaves nothing behind. */
-  async *base(): AsyncGenerator<Buffer> {
-    const { shell, baseBackup } = this.cluster.primary;
+  async begin(): Promise<void> {
+    const { shell, folder } = this.cluster.primary;
+    await refuseLinks(shell, folder);
     await this.session.ask('CHECKPOINT');
     await this.session.ask(`SELECT pg_create_physical_replication_slot('${this.slot}', true, true)`);
+  }
+
+  async *base(): AsyncGenerator<Buffer> {
+    const { shell, baseBackup } = this.cluster.primary;
     const options = ['-w', '-D', '-', '-F', 'tar', '-Z', '1', '-X', 'none', '-c', 'fast', '--no-manifest'];
     yield* shell.stream([...baseBackup, ...options]);
   }
@@ -102,12 +110,13 @@ export async function countOrdersOf(clusters: readonly RunningCluster[]): Promis
 /** @returns for how many ms the orders were paused; 0 if they needed no pause */
 export async function copyClusters(
   writer: BackupWriter,
-  { stage, clusters, findGates }: CopyOptions,
+  shop: RunningShop,
   progress: Progress,
 ): Promise<number> {
+  const { stage, clusters } = shop;
   const isSeparate = clusters.length > 1;
   const copies: ClusterCopy[] = [];
-  const add = (title: string, { cluster }: ClusterCopy, archive: AsyncIterable<Buffer>): Promise<void> =>
+  const add = (title: string, { cluster }: ClusterCopy, archive: Archive): Promise<void> =>
     progress.step(`${title} ${serverName(cluster.name)}`, (report) =>
       writer.add(cluster.name, archive, () => report(mebibytes(writer.bytes))),
     );
@@ -117,19 +126,28 @@ export async function copyClusters(
       const [database = 'postgres'] = isSeparate ? await listDatabases(sqlOfServer(cluster.primary)) : [];
       const copy = new ClusterCopy(cluster, new Session(cluster.primary, database));
       copies.push(copy);
-      await add('copy', copy, copy.base());
+      await copy.begin();
+      await add('copy', copy, () => copy.base());
     }
     let pausedMs = 0;
-    if (isSeparate || stagesWithoutCoordinator.includes(stage))
-      pausedMs = await progress.step('bring the orders to rest', async () =>
-        pauseOrders(await findGates(), () => cutTogether(copies)),
-      );
+    if (isSeparate || lacksCoordinator(stage))
+      pausedMs = await progress.step('bring the orders to rest', () => cutAtRest(shop, copies));
     else await cutTogether(copies);
-    for (const copy of copies) await add('copy the log of', copy, copy.log());
+    for (const copy of copies) await add('copy the log of', copy, () => copy.log());
     return pausedMs;
   } finally {
     await Promise.all(copies.map(({ session }) => session.close()));
   }
+}
+
+/** @returns the duration of the pause in ms */
+async function cutAtRest(shop: RunningShop, copies: readonly ClusterCopy[]): Promise<number> {
+  await using relays = new Relays(await shop.findGates());
+  await using halfDone = await HalfDoneOrders.open(shop, relays);
+  // Orders that a crash has left half done need not prolong the pause.
+  const endsAtMs = performance.now() + maxResumeMs;
+  await halfDone.resume(await halfDone.list(abandonedAfterSeconds), () => performance.now() > endsAtMs);
+  return await pauseOrders(relays, (isLate) => halfDone.withoutAny(() => cutTogether(copies), isLate));
 }
 
 /** Background work passes the gates. So several clusters are cut while no table of any cluster can change. */

@@ -1,5 +1,6 @@
 /** Runs PostgreSQL's programs and tar where a server's files are: on this machine, or in a container. */
 import { spawn, type ChildProcessWithoutNullStreams, type SpawnOptions } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
@@ -14,6 +15,8 @@ export interface ShellOptions {
   readonly name: string;
   /** The words that lead into a container, such as `kubectl exec --stdin POD --`. */
   readonly prefix?: Words;
+  /** True if the connection can lose the end of an output, and still report success. `kubectl exec` can. */
+  readonly canLoseOutput?: boolean;
   readonly spawnOptions?: Pick<SpawnOptions, 'cwd' | 'env' | 'uid' | 'gid'>;
 }
 
@@ -32,9 +35,33 @@ export interface Dialogue {
 
 const maxErrorLength = 1_500;
 
-/** The words that run a script of bash. The script gets `args` as `$1` and so on, so they need no quotes. */
+const maxTransfers = 3;
+
+/**
+ * The words that run a script of bash. The script gets `args` as `$1` and so on, so they need no quotes. Without `--norc`,
+ * bash reads ~/.bashrc if its input is a socket, as the pipes of Node are.
+ */
 export function bash(script: string, ...args: Words): Words {
-  return ['bash', '-o', 'pipefail', '-ec', script, 'bash', ...args];
+  return ['bash', '--norc', '-o', 'pipefail', '-ec', script, 'bash', ...args];
+}
+
+/**
+ * Ends an output with a mark, which proves that the output is complete. `kubectl exec` loses the bytes that are in transit
+ * when the program exits (kubernetes 60140). So filler follows the mark, and the script waits for the end of its input.
+ */
+const withEndMark = 'mark=$1; shift; "$@"; printf %s "$mark"; head -c 65536 /dev/zero; read -rt 10 || true';
+
+class LostOutput extends Failure {}
+
+/** Repeats a transfer whose end the connection has lost. */
+export async function repeatIfCut<Result>(transfer: () => Promise<Result>): Promise<Result> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await transfer();
+    } catch (error) {
+      if (!(error instanceof LostOutput) || attempt === maxTransfers) throw error;
+    }
+  }
 }
 
 export class Shell {
@@ -46,9 +73,9 @@ export class Shell {
 
   /** Returns the output. @throws Failure with the program's message */
   async run(words: Words, input: AsyncIterable<Buffer> | Iterable<string> = []): Promise<string> {
-    const { child, ended } = this.start(words);
+    const { child, ended, chunks } = this.startMarked(words, true);
     const [output, written, exit] = await Promise.allSettled([
-      buffer(child.stdout),
+      buffer(chunks),
       pipeline(input, child.stdin),
       ended,
     ]);
@@ -61,10 +88,9 @@ export class Shell {
 
   /** Yields an output of any size, and then throws a Failure if the program has failed. */
   async *stream(words: Words): AsyncGenerator<Buffer> {
-    const { child, ended } = this.start(words);
-    child.stdin.end();
+    const { child, ended, chunks } = this.startMarked(words, false);
     try {
-      yield* child.stdout;
+      yield* chunks;
       await ended;
     } finally {
       child.kill();
@@ -90,6 +116,32 @@ export class Shell {
         await ended.catch(() => undefined);
       },
     };
+  }
+
+  /** Without `hasInput`, the input ends as soon as the program need not wait for that end. */
+  private startMarked(words: Words, hasInput: boolean): Started & { chunks: AsyncIterable<Buffer> } {
+    const { name, canLoseOutput = false } = this.options;
+    const mark = randomUUID();
+    const { child, ended } = this.start(canLoseOutput ? bash(withEndMark, mark, ...words) : words);
+    async function* untilMark(): AsyncGenerator<Buffer> {
+      let rest: Buffer | undefined = Buffer.alloc(0);
+      for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
+        if (rest === undefined) continue;
+        const bytes: Buffer = Buffer.concat([rest, chunk]);
+        const markAt = bytes.indexOf(mark);
+        const end = markAt >= 0 ? markAt : Math.max(0, bytes.length - mark.length);
+        rest = markAt >= 0 ? undefined : bytes.subarray(end);
+        if (markAt >= 0 && !hasInput) child.stdin.end();
+        yield bytes.subarray(0, end);
+      }
+      await ended;
+      if (rest !== undefined)
+        throw new LostOutput(
+          `The connection to ${name} has lost the end of an output. Run the command again.`,
+        );
+    }
+    if (!canLoseOutput && !hasInput) child.stdin.end();
+    return { child, ended, chunks: canLoseOutput ? untilMark() : child.stdout };
   }
 
   private start(words: Words): Started {

@@ -58,7 +58,8 @@ const singleUser = `
   [ "$(uname)" != Linux ] || export sync='-c recovery_init_sync_method=syncfs'
   exec postgres --single -D "$1" $sync -c exit_on_error=on -c log_checkpoints=off -c shared_buffers=16MB \
     -c dynamic_shared_memory_type=mmap -c max_prepared_transactions="$prepared" -c wal_level=logical \
-    -c max_replication_slots=32 -c synchronous_commit=local -c default_transaction_read_only=off "$2"`;
+    -c max_replication_slots=32 -c synchronous_commit=local -c default_transaction_read_only=off \
+    -c restore_command=false -c hot_standby=off "$2"`;
 
 export function sqlOfFolder(shell: Shell, folder: string): Sql {
   return async (database, statement) => {
@@ -78,6 +79,9 @@ export async function listDatabases(sql: Sql): Promise<string[]> {
   );
   return names.split(' ').filter((name) => name !== '');
 }
+
+/** True for the databases that have the orders of stages 8 and 9. */
+export const isOrderShard = (database: string): boolean => /^shop_order(_\d)?$/.test(database);
 
 export async function hasTable(sql: Sql, database: string, table: string): Promise<boolean> {
   return (await sql(database, `SELECT to_regclass('${table}')`)) !== '';

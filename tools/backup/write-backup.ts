@@ -5,18 +5,21 @@ import {
   fsyncSync,
   openSync,
   readdirSync,
+  readlinkSync,
+  lstatSync,
+  realpathSync,
   renameSync,
   rmSync,
   statSync,
 } from 'node:fs';
-import { basename, dirname, extname, join } from 'node:path';
+import { basename, dirname, extname, join, resolve } from 'node:path';
 
 import { readVersion } from '#bootstrap/shared/folders.mjs';
 import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { findProcess } from '#launcher/system/process-table.js';
 import type { Backup } from './backup.js';
-import { BackupWriter, kindOfFile, readBackupFile, type Manifest } from './backup-file.js';
+import { BackupWriter, damagedCode, kindOfFile, readBackupFile, type Manifest } from './backup-file.js';
 import type { OrderCounts } from './sql.js';
 
 /** A shop that can be backed up. */
@@ -38,8 +41,17 @@ export interface WrittenBackup {
 
 const endSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
+/** A backup whose name is a link goes to where the link leads, also if no file is there yet. */
+function followLinks(path: string): string {
+  // `statSync` throws for a loop of links.
+  statSync(path, { throwIfNoEntry: false });
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
+  return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)));
+}
+
 /** @throws Failure unless a new backup can have this path */
-export async function checkTarget(path: string): Promise<void> {
+export async function checkTarget(name: string): Promise<void> {
+  const path = followLinks(name);
   if (statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new Failure(`The folder ${dirname(path)} does not exist.`);
   const stats = statSync(path, { throwIfNoEntry: false });
@@ -50,11 +62,12 @@ export async function checkTarget(path: string): Promise<void> {
 }
 
 export async function writeBackup(
-  path: string,
+  name: string,
   source: BackupSource,
   progress: Progress,
 ): Promise<WrittenBackup> {
-  await checkTarget(path);
+  await checkTarget(name);
+  const path = followLinks(name);
   removeLeftOvers(path);
   const unfinished = `${path}.${process.pid}.unfinished`;
   const abandon = (signal: NodeJS.Signals): void => {
@@ -72,7 +85,12 @@ export async function writeBackup(
       await writer.close();
     }
     const backup = await progress.step('read the file back', (report) =>
-      readBackupFile(unfinished, report, 'The new backup'),
+      readBackupFile(unfinished, report).catch((error: unknown) => {
+        if (!(error instanceof Failure && error.code === damagedCode)) throw error;
+        throw new Failure(
+          'The new backup was cut off or altered on its way, and is not kept. Run the command again.',
+        );
+      }),
     );
     const earlierFile = keepEarlier(path);
     renameSync(unfinished, path);

@@ -1,5 +1,6 @@
 import { Command, CommanderError, Option } from 'commander';
 
+import { addAside } from './commands/aside.js';
 import { addBackup } from './commands/backup.js';
 import { addBalance } from './commands/balance.js';
 import { addConsole } from './commands/console.js';
@@ -73,7 +74,7 @@ const commandGroups = {
   'Look inside:': [addVerify, addTransaction, addDatabase, addMembers, addStore],
   'Break and tune:': [addProcess, addFault, addSettings, addBalance],
   'Measure and compare:': [addLoad, addLab, addRun, addEvolution],
-  'Keep the data:': [addBackup, addRestore, addMoveToVolumes],
+  'Keep the data:': [addBackup, addRestore, addAside, addMoveToVolumes],
   'Set up:': [addDoctor, addSecrets],
 };
 
@@ -97,7 +98,7 @@ export function newProgram(): Command {
     .addOption(
       new Option(
         kubeOption,
-        'shop in Kubernetes, as RELEASE or NAMESPACE/RELEASE, for forward, backup, restore and each command with --url; needs kubectl',
+        'shop in Kubernetes, as RELEASE or NAMESPACE/RELEASE, for forward, backup, restore, aside and each command with --url; needs kubectl',
       ).env('TRISTATE_KUBE'),
     )
     .hook('preAction', refuseUnusedToken)

@@ -4,7 +4,7 @@ import { Release } from '#kube/release.js';
 import { kubeOption } from './options.js';
 
 /** `doctor` checks the cluster before a release exists, `forward` opens its own tunnel, and the others need no front door. */
-const findOwnRelease = ['doctor', 'forward', 'backup', 'restore', 'move-to-volumes'];
+const findOwnRelease = ['doctor', 'forward', 'backup', 'restore', 'aside', 'move-to-volumes'];
 
 /**
  * Runs before each command. With `--kube`, it opens a tunnel to the front door of the release. The command then works as

@@ -16,7 +16,7 @@ const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = 
       // A pod cannot call the launcher's guard. So this script itself checks that a data folder is only a copy of the
       // primary's data before it deletes the folder.
       'charts/tristate/files/postgres-server.sh',
-      // This file removes only the unpacked files of a restore that has failed.
+      // This file removes only the unpacked files of a restore, and the sets that `aside --delete` has been told to delete.
       'tools/backup/unpack.ts',
       // `npm run deploy -- --delete-data` removes the folders of the shop's deleted volumes on minikube's nodes.
       'tools/deploy/clusters.ts',

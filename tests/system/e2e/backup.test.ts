@@ -1,15 +1,17 @@
 // Each shop's state folder is private. So under root, these tests meet databases that lie outside the state folder.
 import {
   chmodSync,
+  lstatSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { replacementOf } from '#launcher/state/replace-data.js';
@@ -67,6 +69,26 @@ async function expectRefusal(args, text, variables?) {
   expect(exitCode).toBe(1);
 }
 
+/** @param former the older of two sets, which have two orders and one order */
+async function listAndDeleteSets(former) {
+  const [list, , deletion] = commandsOfManual('backup.md', 'The way back').map((words) => [
+    ...words.map((word) => (word.startsWith('aside-') ? former : word)),
+    '--state',
+    shop.stateFolder,
+  ]);
+  const ordersOfSets = async () =>
+    JSON.parse((await tristate([...list, '--json'])).stdout).sets.map((one) => one.orders);
+  expect((await tristate(list)).stdout).toMatch(new RegExp(`${former} +20\\d\\d-.* UTC +2 +\\d+ MiB`));
+  expect((await tristate(['status', '--state', shop.stateFolder])).stdout).toMatch(
+    /2 sets of former data take \d+ MiB/,
+  );
+  await expectRefusal(deletion, 'Nothing was deleted');
+  await expectRefusal([...deletion, '--delete', 'postgres-1', '--yes'], 'has no set postgres-1');
+  expect(await ordersOfSets()).toEqual([2, 1]);
+  expect((await tristate([...deletion, '--yes'])).stderr).toMatch(new RegExp(`${former} .* UTC +2 `));
+  expect(await ordersOfSets()).toEqual([1]);
+}
+
 describe('a running shop', () => {
   beforeAll(async () => {
     await createShops();
@@ -117,6 +139,7 @@ describe('a running shop', () => {
     expect(urlOf(shop)).toBe(shop.url);
 
     expect((await restore(shop, setAsideIn)).orders).toBe(2);
+    await listAndDeleteSets(basename(setAsideIn));
     const [command] = commandsOfManual('backup.md', 'On one machine');
     // Without --state, the command would replace the data of this checkout's shop.
     expect(command.join(' ')).toContain('--state ../second-shop');
@@ -157,13 +180,40 @@ describe('a stopped shop', () => {
     ]);
   });
 
-  it('backs up a stopped shop, and completes a restore that was killed while it replaced the data', async () => {
+  it('keeps the way back through interrupted restores, and says what to do at `up`', async () => {
+    await shop.start();
+    await backUp(shop, file);
+    const hasOrder = await order(shop);
+    const args = restoreArguments(shop, file, '--yes');
+    await interruptAt(args, 'The shop closes now', 'SIGKILL');
+    await tristate(['down', '--state', shop.stateFolder]);
+    await expect(shop.start()).rejects.toThrow('A restore was interrupted. To finish it');
+    await interruptAt(args, '✓ PostgreSQL', 'SIGINT');
+
+    const { stdout } = await tristate(args);
+    expect(stdout).toContain('1 set of former data');
+    expect(await hasOrder(shop)).toBe(false);
+    const [, wayBack] = /with 1 order, is set aside. To return to it: npx tristate (.*)/.exec(stdout);
+    expect((await tristate([...wayBack.split(' '), '--yes'])).exitCode).toBe(0);
+    expect(await hasOrder(shop)).toBe(true);
+  });
+
+  it('backs up a stopped shop with a linked log, and completes a restore that was killed while it replaced the data', async () => {
     await shop.start();
     const hasFirst = await order(shop);
     await tristate(['down', '--state', shop.stateFolder]);
-    await backUp(shop, file);
-    // A kill has left the only server in the folder that was to be set aside.
     const state = findStateFolder(shop.stateFolder);
+    const [log, otherDisk] = ['postgres-1/pg_wal', 'other-disk'].map((name) =>
+      join(dataFolderOf(state), name),
+    );
+    renameSync(log, otherDisk);
+    symlinkSync(otherDisk, log);
+    symlinkSync(join(folder, 'linked.backup'), file);
+    expect((await backUp(shop, file)).secrets).toHaveLength(4);
+    expect(lstatSync(file).isSymbolicLink()).toBe(true);
+    rmSync(log);
+    renameSync(otherDisk, log);
+    // A kill has left the only server in the folder that was to be set aside.
     const aside = join(replacementOf(state), 'aside-killed');
     for (const path of [`${aside}/data`, `${aside}/secrets`]) mkdirSync(path, { recursive: true });
     renameSync(join(dataFolderOf(state), 'postgres-1'), `${aside}/data/postgres-1`);

@@ -2,13 +2,14 @@ import { z } from 'zod';
 
 import { Failure } from '#client/failure.js';
 import { ownDatabaseRefusal } from '../backup.js';
-import { needsNoGate } from '../pause-orders.js';
+import { needsNoGate } from '../running-shop.js';
 import { Shell } from '../shell.js';
 import { byName, describeServer, type ContainerShop } from './container-shop.js';
 
 const inspectedSchema = z.object({
   Id: z.string(),
-  State: z.object({ Running: z.boolean() }),
+  Image: z.string(),
+  State: z.object({ Running: z.boolean(), ExitCode: z.int() }),
   Config: z.object({
     Env: z.array(z.string()).nullable(),
     Entrypoint: z.array(z.string()).nullable(),
@@ -24,7 +25,10 @@ interface Container {
   readonly project: string;
   /** The name of its service in the compose file. */
   readonly name: string;
+  readonly image: string;
   readonly isRunning: boolean;
+  /** True if its program has ended with an error, and does not run again yet. */
+  readonly hasFailed: boolean;
   readonly variable: (name: string) => string | undefined;
   readonly entrypoint: readonly string[];
   readonly publishedPort: string | undefined;
@@ -32,6 +36,7 @@ interface Container {
 }
 
 export interface ComposeShop extends ContainerShop {
+  readonly project: string;
   /** Returns the address of the running shop, and its admin token. */
   readonly findAccess: () => Promise<{ url: string; adminToken: string }>;
 }
@@ -53,13 +58,15 @@ async function listContainers(): Promise<Container[]> {
   const inspected = z
     .array(inspectedSchema)
     .parse(JSON.parse(await docker.run(['inspect', ...ids.split('\n')])));
-  return inspected.map(({ Id: id, State, Config, NetworkSettings }) => {
+  return inspected.map(({ Id: id, Image: image, State, Config, NetworkSettings }) => {
     const name = Config.Labels['com.docker.compose.service'] ?? '';
     return {
       id,
       project: Config.Labels['com.docker.compose.project'] ?? '',
       name,
+      image,
       isRunning: State.Running,
+      hasFailed: State.ExitCode === 1,
       variable: (wanted) => Config.Env?.find((one) => one.startsWith(`${wanted}=`))?.slice(wanted.length + 1),
       entrypoint: Config.Entrypoint ?? [],
       publishedPort: NetworkSettings.Ports?.['8080/tcp']?.[0]?.HostPort,
@@ -74,6 +81,31 @@ function chooseProject(all: readonly Container[], asked: string | undefined): st
   if (chosen !== undefined && projects.includes(chosen)) return chosen;
   if (projects.length === 0) throw new Failure(`No shop runs under Compose. ${startAdvice}`);
   throw new Failure(`Choose the shop's project with --project: ${projects.join(', ')}.`);
+}
+
+/** The files stay on each volume, in a folder `former-store-…`. */
+async function emptyDamagedStore(project: string): Promise<boolean> {
+  const members = (await listContainers()).filter(
+    (one) => one.project === project && /^store-\d$/.test(one.name),
+  );
+  if (members.filter(({ hasFailed }) => hasFailed).length * 2 <= members.length) return false;
+  const ids = members.map(({ id }) => id);
+  await docker.run(['stop', '-t', '1', ...ids]);
+  const script = 'cd /var/lib/tristate && mv store "$(mktemp -d former-store-XXXXXX)"';
+  for (const { id, image } of members)
+    await docker.run([
+      'run',
+      '--rm',
+      '--network=none',
+      '--volumes-from',
+      id,
+      '--entrypoint=sh',
+      image,
+      '-c',
+      script,
+    ]);
+  await docker.run(['start', ...ids]);
+  return true;
 }
 
 /** @param asked the name of Compose's project; by default the only project with a shop */
@@ -92,15 +124,17 @@ export async function findComposeShop(asked: string | undefined): Promise<Compos
   };
   return {
     place: 'compose',
+    project,
     stage: Number(services[0]?.variable('TRISTATE_STAGE')),
     servers: servers
-      .map(({ id, shell, variable, entrypoint }) =>
+      .map(({ id, shell, variable, entrypoint, isRunning }) =>
         describeServer({
           name: variable('MEMBER') ?? '',
           shell,
           folder: variable('PGDATA') ?? '',
           script: entrypoint.at(-1) ?? '',
           restart: () => docker.run(['restart', id]),
+          start: isRunning ? undefined : () => docker.run(['start', id]),
         }),
       )
       .sort(byName),
@@ -108,7 +142,12 @@ export async function findComposeShop(asked: string | undefined): Promise<Compos
       adminToken: await readToken(),
       all: services
         .filter(({ isRunning, variable }) => isRunning && !needsNoGate(variable('TRISTATE_SERVICE') ?? ''))
-        .map(({ name, shell }) => ({ name, shell, address: `${name}:8080` })),
+        .map(({ name, shell, variable }) => ({
+          name,
+          service: variable('TRISTATE_SERVICE') ?? '',
+          shell,
+          address: `${name}:8080`,
+        })),
     }),
     restartServices: async () => {
       await restart(own.filter(({ name }) => name === 'redis'));
@@ -118,6 +157,7 @@ export async function findComposeShop(asked: string | undefined): Promise<Compos
         ),
       );
     },
+    emptyDamagedStore: () => emptyDamagedStore(project),
     findAccess: async () => {
       const port = (await listContainers()).find(
         (one) => one.project === project && one.publishedPort && (one.name === 'nginx' || isService(one)),

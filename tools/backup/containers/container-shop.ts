@@ -4,8 +4,9 @@ import { dirname, join } from 'node:path/posix';
 import { Failure } from '#client/failure.js';
 import { groupByCluster, serverName } from '#contract/database/cluster-names.js';
 import { replicatorRole } from '#database/postgres/replication-names.js';
+import type { Volume } from '../aside-sets.js';
 import { copyClusters, countOrdersOf } from '../copy-clusters.js';
-import type { Gates } from '../pause-orders.js';
+import type { Gates } from '../running-shop.js';
 import { bash, type Shell } from '../shell.js';
 import { sqlOfServer, type RunningServer } from '../sql.js';
 import { readEpoch } from '../unpack.js';
@@ -20,6 +21,8 @@ export interface ContainerServer extends RunningServer {
   readonly script: string;
   /** Makes the container end, and start again with the same files. */
   readonly restart: () => Promise<unknown>;
+  /** Starts the container. Absent if it runs, or if its platform restarts it. */
+  readonly start?: (() => Promise<unknown>) | undefined;
 }
 
 export interface ContainerShop {
@@ -30,11 +33,16 @@ export interface ContainerShop {
   readonly findGates: () => Promise<Gates>;
   /** Returns when Redis and all services, except the database failover, have lost their memory. */
   readonly restartServices: () => Promise<void>;
+  /**
+   * Empties the store if most of its members fail at each start. Without a store, no database failover becomes active.
+   * @returns whether it has done so
+   */
+  readonly emptyDamagedStore: () => Promise<boolean>;
 }
 
 /** Both kinds of container keep the socket and the replicas' password file in /tmp. */
 export function describeServer(
-  server: Pick<ContainerServer, 'name' | 'shell' | 'folder' | 'script' | 'restart'>,
+  server: Pick<ContainerServer, 'name' | 'shell' | 'folder' | 'script' | 'restart' | 'start'>,
   scratch = '/tmp',
 ): ContainerServer {
   const asReplica = ['--host', '127.0.0.1', '--username', replicatorRole];
@@ -75,23 +83,32 @@ export async function readSetUp({
   return { major: Number(/\d+/.exec(version)?.[0]), databases: lines.join(' ').match(/\S+/g) ?? [] };
 }
 
-export async function findContainerSource({
-  place,
-  stage,
+export function volumesOf({ servers }: ContainerShop): Volume[] {
+  return servers.map(({ name, shell, volume }) => ({
+    server: name,
+    shell,
+    folder: volume,
+    postgresShell: () => shell,
+  }));
+}
+
+export function findPrimaries({
   servers,
-  findGates,
-}: ContainerShop): Promise<BackupSource> {
-  const findPrimaries = (): Promise<{ name: string; primary: ContainerServer }[]> =>
-    Promise.all(
-      Array.from(groupByCluster(servers), async ([name, members]) => {
-        const primary = await findPrimary(members);
-        if (primary !== undefined) return { name, primary };
-        throw new Failure(
-          `No server of ${serverName(name)} responds as the primary. Try again when \`status\` shows a primary.`,
-        );
-      }),
-    );
-  const clusters = await findPrimaries();
+}: ContainerShop): Promise<{ name: string; primary: ContainerServer }[]> {
+  return Promise.all(
+    Array.from(groupByCluster(servers), async ([name, members]) => {
+      const primary = await findPrimary(members);
+      if (primary !== undefined) return { name, primary };
+      throw new Failure(
+        `No server of ${serverName(name)} responds as the primary. Try again when \`status\` shows a primary.`,
+      );
+    }),
+  );
+}
+
+export async function findContainerSource(shop: ContainerShop): Promise<BackupSource> {
+  const { place, stage, findGates } = shop;
+  const clusters = await findPrimaries(shop);
   const setUps = await Promise.all(clusters.map(({ primary }) => readSetUp(primary)));
   return {
     facts: {
@@ -103,7 +120,7 @@ export async function findContainerSource({
     countOrders: () => countOrdersOf(clusters),
     copy: async (writer, progress) => {
       const pausedMs = await copyClusters(writer, { stage, clusters, findGates }, progress);
-      if ((await findPrimaries()).every(({ primary }, index) => primary === clusters[index]?.primary))
+      if ((await findPrimaries(shop)).every(({ primary }, index) => primary === clusters[index]?.primary))
         return pausedMs;
       throw new Failure('The shop has failed over meanwhile. Try again.');
     },

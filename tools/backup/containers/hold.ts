@@ -16,6 +16,21 @@ const succeeds = (work: Promise<unknown>): Promise<boolean> =>
     () => false,
   );
 
+/** Each volume can have a part of a set, so every container must run, even if its server cannot. */
+export async function awaitContainer(
+  { name, shell, start }: ContainerServer,
+  onWait: (text: string) => void,
+): Promise<void> {
+  await start?.();
+  const runs = async (): Promise<boolean> => {
+    if (await succeeds(shell.run(['true']))) return true;
+    onWait(`waiting for the container of ${name}`);
+    return false;
+  };
+  if (!(await waitFor(runs, { ...patience, intervalMs: 2_000 })))
+    throw new Failure(`The container of ${name} does not run.`);
+}
+
 export async function requireHoldable(servers: readonly ContainerServer[]): Promise<void> {
   const answers = await Promise.all(
     servers.map(({ shell, script }) => shell.run(bash('grep -c volume/restoring "$1" || true', script))),

@@ -1,10 +1,12 @@
 import { z } from 'zod';
 
+import { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
 import { Kubectl } from '#kube/kubectl.js';
 import type { Release } from '#kube/release.js';
 import { ownDatabaseRefusal } from '../backup.js';
-import { needsNoGate } from '../pause-orders.js';
+import { needsNoGate } from '../running-shop.js';
 import { bash, Shell } from '../shell.js';
 import { byName, describeServer, type ContainerServer, type ContainerShop } from './container-shop.js';
 
@@ -20,6 +22,16 @@ const statefulSetSchema = z.object({
     volumeClaimTemplates: z.array(z.unknown()).default([]),
     template: z.object({ spec: z.object({ containers: z.array(containerSchema) }) }),
   }),
+});
+
+const containerStatusSchema = z.object({
+  ready: z.boolean(),
+  lastState: z.object({ terminated: z.object({ exitCode: z.int() }).optional() }),
+});
+const podsSchema = z.object({
+  items: z.array(
+    z.object({ status: z.object({ containerStatuses: z.array(containerStatusSchema).default([]) }) }),
+  ),
 });
 
 export interface Workload {
@@ -57,6 +69,11 @@ export class KubernetesShop {
     this.selector = `app.kubernetes.io/instance=${name},app.kubernetes.io/part-of=tristate`;
   }
 
+  async openControl(): Promise<ControlClient> {
+    const { release } = this;
+    return new ControlClient(new FrontDoorClient(await release.openFrontDoor()), release.adminToken);
+  }
+
   async listWorkloads(): Promise<Workload[]> {
     const schema = z.object({ items: z.array(statefulSetSchema) });
     const { items } = await this.kubectl.read(schema, 'statefulsets', '--selector', this.selector);
@@ -91,9 +108,10 @@ export class KubernetesShop {
       findGates: () => {
         const all = services
           .filter(({ service = '' }) => !needsNoGate(service))
-          .flatMap(({ pods, container }) =>
+          .flatMap(({ pods, container, service = '' }) =>
             pods.map((name) => ({
               name,
+              service,
               shell: this.shellOf(name, container.name),
               address: '127.0.0.1:8080',
             })),
@@ -106,7 +124,24 @@ export class KubernetesShop {
           services.flatMap((one) => (one.service === 'database-failover' ? [] : one.component)),
         );
       },
+      emptyDamagedStore: () => this.emptyDamagedStore(),
     };
+  }
+
+  private async emptyDamagedStore(): Promise<boolean> {
+    const selector = ['--selector', `${this.selector},${component}=store`];
+    const { items } = await this.kubectl.read(podsSchema, 'pods', ...selector);
+    const failing = items.filter(
+      ({
+        status: {
+          containerStatuses: [store],
+        },
+      }) => store?.ready === false && store.lastState.terminated?.exitCode === 1,
+    );
+    if (failing.length * 2 <= items.length) return false;
+    await this.kubectl.run(['delete', 'persistentvolumeclaims', ...selector, '--wait=false']);
+    await this.deletePods(['store']);
+    return true;
   }
 
   /** The databases are down, so the pods have no work to finish. kubectl waits for their end. */
@@ -134,6 +169,6 @@ export class KubernetesShop {
 
   private shellOf(pod: string, container: string): Shell {
     const exec = this.kubectl.arguments(['exec', '--stdin', pod, '--container', container]);
-    return new Shell({ name: pod, prefix: ['kubectl', ...exec, '--'] });
+    return new Shell({ name: pod, prefix: ['kubectl', ...exec, '--'], canLoseOutput: true });
   }
 }

@@ -7,19 +7,29 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 
 import type { Progress } from '#bootstrap/shared/progress.mjs';
+import type { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { chartFolder } from '#launcher/repository.js';
 import type { Backup } from '../backup.js';
 import { openBackup } from '../open-backup.js';
+import { applyOperatorSettings, readOperatorSettings, type OperatorSettings } from '../operator-settings.js';
+import { restore, startTimeoutMs } from '../restore.js';
 import { Shell, type Words } from '../shell.js';
 import { checkTarget, writeBackup } from '../write-backup.js';
 import { findContainerSource } from './container-shop.js';
 import { patience, requireHoldable } from './hold.js';
 import { deleteTimeoutMs, type KubernetesShop, type Workload } from './kubernetes.js';
-import { restoreInContainers, startRestored } from './restore-containers.js';
+import { ContainerSite } from './restore-containers.js';
 
-const noteSchema = z.object({ id: z.string(), file: z.string(), isInstalled: z.enum(['yes', 'no']) });
+const noteSchema = z.object({
+  id: z.string().default(''),
+  /** Empty until the backup has been written. */
+  file: z.string().default(''),
+  isInstalled: z.enum(['yes', 'no']),
+  /** `OperatorSettings` as JSON. The store and the record of the failover lose them with their pods. */
+  settings: z.string().optional(),
+});
 type Note = z.infer<typeof noteSchema>;
 
 const withVolumes = ['--set', 'persistence.enabled=true'];
@@ -40,31 +50,49 @@ export class VolumeMove {
   async run(path: string): Promise<boolean> {
     const { shop, progress } = this;
     let note = await this.readNote();
-    if (note === undefined) {
+    if (note === undefined || note.file === '') {
       const servers = (await shop.listWorkloads()).filter(({ isPostgres }) => isPostgres);
-      if (servers.length > 0 && servers.every(({ hasVolumes }) => hasVolumes)) return false;
-      note = await this.closeAndSave(path, servers);
+      if (servers.length > 0 && servers.every(({ hasVolumes }) => hasVolumes)) {
+        await this.removeNote();
+        return false;
+      }
+      note = await this.closeAndSave(path, servers, note);
     }
     if (note.isInstalled === 'no') {
       const backup = await this.openOwnBackup(path, note);
       await this.replaceServers();
       const installed = { ...note, isInstalled: 'yes' } as const;
-      // The new servers have only what an interrupted run of this command has put there.
-      const options = {
+      await restore(new ContainerSite(await shop.open(), progress), backup, {
         progress,
+        sources: [note.file],
+        commandOf: (words) => `npx tristate --kube ${shop.namespace}/${shop.name} ${words.join(' ')}`,
+        // The new servers have only what an interrupted run of this command has put there.
         confirm: () => Promise.resolve(),
         onInstalled: () => this.writeNote(installed),
-      };
-      await restoreInContainers(backup, await shop.open(), options);
-    } else await startRestored(await shop.open(), progress);
-    await shop.kubectl.run(['delete', 'configmap', this.noteName]);
+        report: () => Promise.resolve(),
+      });
+    } else {
+      const site = new ContainerSite(await shop.open(), progress);
+      await site.start();
+      await site.writeNote(undefined);
+    }
+    if (note.settings !== undefined) await this.applySettings(JSON.parse(note.settings) as OperatorSettings);
+    await this.removeNote();
     return true;
   }
 
-  private async closeAndSave(path: string, servers: readonly Workload[]): Promise<Note> {
+  private async closeAndSave(
+    path: string,
+    servers: readonly Workload[],
+    begun: Note | undefined,
+  ): Promise<Note> {
     const { shop, progress } = this;
     await checkTarget(path);
     const stage = await progress.step('check the release and the cluster', () => this.check());
+    const read = async (): Promise<string> =>
+      JSON.stringify(await readOperatorSettings(await shop.openControl()));
+    const settings = begun === undefined ? await progress.step('read the settings', read) : begun.settings;
+    await this.writeNote({ id: '', file: '', isInstalled: 'no', settings });
     progress.line('  The shop closes now. If this command is interrupted, run it again.');
     await progress.step('stop the services', async () => {
       const services = (await shop.listWorkloads()).filter(
@@ -83,9 +111,31 @@ export class VolumeMove {
       progress,
     );
     if (earlierFile !== undefined) progress.line(`  The earlier backup is now ${earlierFile}.`);
-    const note = { id: backup.id ?? '', file: resolve(path), isInstalled: 'no' } as const;
+    const note = { id: backup.id ?? '', file: resolve(path), isInstalled: 'no', settings } as const;
     await this.writeNote(note);
     return note;
+  }
+
+  private async applySettings(settings: OperatorSettings): Promise<void> {
+    let control: ControlClient | undefined;
+    let reason = '';
+    const attempt = async (report: (text: string) => void): Promise<boolean> => {
+      try {
+        await applyOperatorSettings((control ??= await this.shop.openControl()), settings);
+        return true;
+      } catch (error) {
+        if (!(error instanceof Failure)) throw error;
+        [reason = ''] = error.message.split('\n');
+        report(reason);
+        return false;
+      }
+    };
+    await this.progress.step('apply the settings', async (report) => {
+      if (!(await waitFor(() => attempt(report), { timeoutMs: startTimeoutMs, intervalMs: 2_000 })))
+        throw new Failure(
+          `The data is in place, but the settings are not. ${reason} Run this command again.`,
+        );
+    });
   }
 
   /** Finds every reason against the move while the shop still sells. @returns the stage */
@@ -192,6 +242,10 @@ export class VolumeMove {
       'json',
     ]);
     return text.trim() === '' ? undefined : z.object({ data: noteSchema }).parse(JSON.parse(text)).data;
+  }
+
+  private async removeNote(): Promise<void> {
+    await this.shop.kubectl.run(['delete', 'configmap', this.noteName, '--ignore-not-found']);
   }
 
   private async writeNote(data: Note): Promise<void> {

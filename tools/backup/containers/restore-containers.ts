@@ -1,219 +1,194 @@
 /** Restores a backup into the first server of each cluster. The other servers set their data aside, and clone that server. */
+import { basename } from 'node:path/posix';
+
 import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
-import { groupByCluster, serverName } from '#contract/database/cluster-names.js';
-import { requirePlace, type Backup, type ClusterBackup } from '../backup.js';
-import { newAsideName, requireOrders, type Restored, type RestoreOptions } from '../restore.js';
-import { bash } from '../shell.js';
-import { countOrders, joinCounts, sqlOfServer, type OrderCounts } from '../sql.js';
+import { groupByCluster } from '#contract/database/cluster-names.js';
+import { restoreNoteSchema, type RestoreNote } from '#launcher/state/restore-note.js';
+import { findSets, listServersOf, type AsideSet, type Volume } from '../aside-sets.js';
+import type { Backup } from '../backup.js';
+import { countOrdersOf } from '../copy-clusters.js';
+import type { RestoreSite, Unpacked } from '../restore.js';
+import type { RunningShop } from '../running-shop.js';
+import { clustersOfFolders } from '../server-copies.js';
+import { bash, type Dialogue } from '../shell.js';
+import type { OrderCounts } from '../sql.js';
+import { beginEpoch, discardFolder, type UnpackedCluster } from '../unpack.js';
 import {
-  beginEpoch,
-  newUnpackFolder,
-  removeUnpacked,
-  requireSpace,
-  unpackCluster,
-  type UnpackedCluster,
-} from '../unpack.js';
-import { findPrimary, readSetUp, type ContainerServer, type ContainerShop } from './container-shop.js';
-import { hold, isHeld, lockForRestore, patience, release, requireHoldable } from './hold.js';
+  findPrimaries,
+  findPrimary,
+  volumesOf,
+  type ContainerServer,
+  type ContainerShop,
+} from './container-shop.js';
+import { awaitContainer, hold, isHeld, lockForRestore, patience, release } from './hold.js';
+import { checkTargets, requireRoom, unpackAll, type Target } from './unpack-in-containers.js';
 
-interface Target {
-  readonly name: string;
-  readonly members: readonly ContainerServer[];
-  readonly first: ContainerServer;
-  /** Where the backup is unpacked, on the volume of `first`. */
-  readonly folder: string;
-  readonly major: number;
-  readonly databases: readonly string[];
-}
+/** Each script gets the volume and the data folder. The lock proves that no server uses the folder. */
+const locked = (script: string): string => `cd "$1"; exec 9>lock; flock -n 9\n${script}\nsync -f .`;
 
-interface ContainerOptions extends RestoreOptions {
-  /** Called when all data is in place, before any server starts. */
-  readonly onInstalled?: () => Promise<void>;
-}
+/** `ran-alone` describes the data, and moves with it. */
+const moveAside = locked(`
+  [ -e "$2" ] || exit 0
+  mkdir -p "$3"; echo "$4" >"$3/stage"
+  [ ! -e ran-alone ] || mv ran-alone "$3/"
+  mv -T "$2" "$3/\${2##*/}"`);
 
-/** The lock proves that no server uses the folder. `ran-alone` describes the data that is set aside. */
-const swap = `
-  exec 9>"$1/lock"
-  flock -n 9
-  [ -z "$4" ] || [ -d "$4" ]
-  if [ -e "$2" ]; then mkdir -p "$1/$3" && mv "$2" "$1/$3/"; fi
-  rm -f "$1/ran-alone"
-  [ -z "$4" ] || mv -T "$4" "$2"
-  sync -f "$1"`;
+const moveBack = `
+  cd "$1"
+  [ -d "$3" ] || exit 0
+  [ ! -e "$3/\${2##*/}" ] || mv -T "$3/\${2##*/}" "$2"
+  [ ! -e "$3/ran-alone" ] || mv "$3/ran-alone" .
+  rm -f "$3/stage"; rmdir "$3"; sync -f .`;
 
-export async function restoreInContainers(
-  backup: Backup,
-  shop: ContainerShop,
-  options: ContainerOptions,
-): Promise<Restored> {
-  const { progress, confirm } = options;
-  requirePlace(backup, shop.place);
-  const targets = await progress.step('check the shop', () => checkTargets(backup, shop));
-  const asideName = newAsideName();
-  const [locked] = shop.servers as [ContainerServer];
-  let lock = await lockForRestore(locked);
-  try {
-    await makeRoom(backup, targets);
+const writeFile = 'printf %s "$2" >"$1.next"; sync "$1.next"; mv "$1.next" "$1"; sync "${1%/*}"';
+
+export class ContainerSite implements RestoreSite {
+  readonly volumes: readonly Volume[];
+  /** Its volume has the lock and the note. */
+  private readonly first: ContainerServer;
+  private readonly notePath: string;
+  private heldLock: Dialogue | undefined;
+
+  constructor(
+    private readonly shop: ContainerShop,
+    private readonly progress: Progress,
+  ) {
+    this.volumes = volumesOf(shop);
+    [this.first] = shop.servers as [ContainerServer];
+    this.notePath = `${this.first.volume}/restore-note.json`;
+  }
+
+  async lock(): Promise<AsyncDisposable> {
+    await this.progress.step('reach the servers', (report) =>
+      Promise.all(this.shop.servers.map((server) => awaitContainer(server, report))),
+    );
+    this.heldLock = await lockForRestore(this.first);
+    return { [Symbol.asyncDispose]: async () => this.heldLock?.close() };
+  }
+
+  async readNote(): Promise<RestoreNote | undefined> {
+    const text = await this.first.shell.run(bash('[ ! -e "$1" ] || cat "$1"', this.notePath));
+    const note = text === '' ? undefined : restoreNoteSchema.safeParse(JSON.parse(text)).data;
+    if (note === undefined || note.phase === 'installed' || (await this.areAllHeld())) return note;
+    // A server that has lost its hold after the first move may have new data, which needs a new set.
+    const hasMoved =
+      note.phase === 'moved' || (await findSets(this.volumes)).some(({ name }) => name === note.aside);
+    return hasMoved ? { ...note, phase: 'installed', backupId: undefined } : note;
+  }
+
+  async writeNote(note: RestoreNote | undefined): Promise<void> {
+    const { first, notePath } = this;
+    await first.shell.run(note ? bash(writeFile, notePath, JSON.stringify(note)) : ['rm', '-f', notePath]);
+  }
+
+  async openSet(set: AsideSet): Promise<Backup> {
+    const { name, stage } = set;
+    const clusters = clustersOfFolders(await listServersOf(set));
+    return { name, places: [this.shop.place], clusters, ...(stage !== undefined && { stage }) };
+  }
+
+  async unpack(backup: Backup): Promise<Unpacked> {
+    const { shop, progress } = this;
+    const targets = await progress.step('check the shop', async () => {
+      const found = await checkTargets(backup, shop);
+      await Promise.all(found.map(awaitRecordedEpoch));
+      return found;
+    });
+    await requireRoom(backup, targets);
     const unpacked = await unpackAll(backup, targets, progress);
-    const orders = joinCounts([...unpacked.values()].map((one) => one.orders));
-    const hadData = await hasAnyData(shop.servers);
-    if (hadData)
-      await confirm({ restored: orders, present: await countShopOrders(targets).catch(() => undefined) });
-    progress.line('  The shop closes now. If this command is interrupted, run it again.');
-    await progress.step('stop the servers', () => Promise.all(shop.servers.map(hold)));
-    // The restart of the container has ended the lock, unless its server was held already.
-    await lock.close();
-    lock = await lockForRestore(locked);
-    await progress.step('restart the services', shop.restartServices);
-    await progress.step('replace the data', () =>
-      Promise.all([...unpacked].map(([target, cluster]) => install(target, cluster, asideName))),
-    );
-    await options.onInstalled?.();
-    await startRestored(shop, progress);
-    requireOrders(orders, await countShopOrders(targets));
-    return { orders, aside: hadData ? `${targets[0]?.first.volume}/${asideName}` : undefined };
-  } finally {
-    await Promise.allSettled(
-      targets.map(({ first, folder }) => removeUnpacked(first.shell, first.volume, folder)),
-    );
-    await lock.close();
-  }
-}
-
-async function checkTargets(backup: Backup, { stage, servers }: ContainerShop): Promise<Target[]> {
-  if (backup.stage !== undefined && backup.stage !== stage)
-    throw new Failure(
-      `${backup.name} is from stage ${backup.stage}, and the shop runs at stage ${stage}. If this is the right file, restore it into a shop of stage ${backup.stage}.`,
-    );
-  await requireHoldable(servers);
-  const targets = await Promise.all(
-    Array.from(groupByCluster(servers), async ([name, members]) => {
-      const [first] = members as [ContainerServer];
-      return { name, members, first, folder: newUnpackFolder(first.volume), ...(await readSetUp(first)) };
-    }),
-  );
-  const names = targets.map(({ name }) => name);
-  if (
-    backup.clusters.length !== names.length ||
-    backup.clusters.some(({ name }) => name !== undefined && !names.includes(name))
-  )
-    throw new Failure(
-      `${backup.name} has ${backup.clusters.length} PostgreSQL ${backup.clusters.length === 1 ? 'cluster' : 'clusters'}, and the shop has ${names.map(serverName).join(', ')}. ` +
-        'The shop needs the same postgres.layout, shards and services as at the backup.',
-    );
-  const missing =
-    backup.databases?.filter((name) => !targets.some(({ databases }) => databases.includes(name))) ?? [];
-  if (missing.length > 0)
-    throw new Failure(
-      `${backup.name} has the database ${missing.join(', ')}, which this shop does not use. Install the same services and shards first.`,
-    );
-  for (const { major } of targets) requireMajor(backup.name, backup.postgresMajor ?? major, major);
-  return targets;
-}
-
-async function makeRoom(backup: Backup, targets: readonly Target[]): Promise<void> {
-  for (const { name, members, first } of targets) {
-    await removeUnpacked(first.shell, first.volume);
-    const bytes = Math.max(...candidatesOf(backup.clusters, name).map(({ unpackedBytes }) => unpackedBytes));
-    await Promise.all(members.map(({ shell, volume }) => requireSpace(shell, volume, bytes)));
-  }
-}
-
-function candidatesOf(clusters: readonly ClusterBackup[], cluster: string): ClusterBackup[] {
-  return clusters.filter(({ name }) => name === undefined || name === cluster);
-}
-
-function requireMajor(name: string, ofBackup: number, ofShop: number): void {
-  if (ofBackup !== ofShop)
-    throw new Failure(`${name} needs PostgreSQL ${ofBackup}, and the shop's image has PostgreSQL ${ofShop}.`);
-}
-
-/** An archive of 0.9.0 names neither its cluster nor its stage, so only its databases tell where it belongs. */
-async function unpackAll(
-  backup: Backup,
-  targets: readonly Target[],
-  progress: Progress,
-): Promise<Map<Target, UnpackedCluster>> {
-  let unused = backup.clusters;
-  const unpack = async (target: Target, report: (text: string) => void): Promise<UnpackedCluster> => {
-    const { name, first, folder, major } = target;
-    let lacking: readonly string[] = [];
-    for (const candidate of candidatesOf(unused, name)) {
-      const cluster = await unpackCluster(
-        first.shell,
-        folder,
-        candidate,
-        (found) => requireMajor(backup.name, found, major),
-        report,
+    const replace = async (note: RestoreNote): Promise<void> => {
+      await progress.step('stop the servers', () => Promise.all(shop.servers.map(hold)));
+      // The restart of the container has ended the lock, unless its server was held already.
+      await this.heldLock?.close();
+      this.heldLock = await lockForRestore(this.first);
+      await progress.step('restart the services', shop.restartServices);
+      await progress.step('set the data aside', () => this.setAside(note));
+      await progress.step('replace the data', () =>
+        Promise.all([...unpacked].map(([target, cluster]) => install(target, cluster))),
       );
-      lacking = findLacking(target.databases, cluster.databases, backup.stage !== undefined);
-      if (lacking.length === 0) {
-        unused = unused.filter((one) => one !== candidate);
-        return cluster;
-      }
-      await removeUnpacked(first.shell, first.volume, folder);
-    }
-    throw new Failure(
-      `${backup.name} is from another stage, or has other shards or services: it differs from the shop in the database ${lacking.join(', ')}.`,
+    };
+    return { clusters: [...unpacked.values()], replace };
+  }
+
+  async hasData(): Promise<boolean> {
+    const answers = this.shop.servers.map(({ shell, folder }) =>
+      shell.run(bash('[ ! -e "$1" ] || echo data', folder)),
     );
-  };
-  const unpacked = new Map<Target, UnpackedCluster>();
-  for (const target of targets)
-    unpacked.set(
-      target,
-      await progress.step(`unpack ${serverName(target.name)}`, (report) => unpack(target, report)),
+    return (await Promise.all(answers)).includes('data');
+  }
+
+  async isClosed(): Promise<boolean> {
+    const firsts = Array.from(groupByCluster(this.shop.servers).values(), ([first]) => isHeld(first!));
+    return (await Promise.all(firsts)).includes(true);
+  }
+
+  async countOrders(): Promise<OrderCounts> {
+    return countOrdersOf(await findPrimaries(this.shop));
+  }
+
+  async start(): Promise<void> {
+    if (await this.shop.emptyDamagedStore())
+      this.progress.line(
+        '! The store was damaged, and is now empty. Strategies, weights and settings return to the values.',
+      );
+    await startRestored(this.shop.servers, this.progress);
+  }
+
+  async cancel(aside: string): Promise<void> {
+    const { shop } = this;
+    await this.progress.step('start the servers', async () => {
+      await Promise.all(
+        shop.servers.map(({ shell, volume, folder }) => shell.run(bash(moveBack, volume, folder, aside))),
+      );
+      await Promise.all(shop.servers.map(release));
+      if (!(await waitFor(() => findPrimaries(shop).catch(() => undefined), patience)))
+        throw new Failure('No primary starts. The logs of the servers have the cause.');
+    });
+  }
+
+  async findRunning(): Promise<RunningShop> {
+    const { stage, findGates } = this.shop;
+    return { stage, findGates, clusters: await findPrimaries(this.shop) };
+  }
+
+  private async areAllHeld(): Promise<boolean> {
+    return (await Promise.all(this.shop.servers.map(isHeld))).every(Boolean);
+  }
+
+  /** All servers move their data before any server gets new data, so that a set never has a part of a backup. */
+  private async setAside(note: RestoreNote): Promise<void> {
+    const { servers, stage } = this.shop;
+    await Promise.all(
+      servers.map(({ shell, volume, folder }) =>
+        note.phase === 'moved'
+          ? // An interrupted attempt has put this data there, and no server has run on it.
+            discardFolder(shell, volume, basename(folder))
+          : shell.run(bash(moveAside, volume, folder, note.aside, String(stage))),
+      ),
     );
-  return unpacked;
+    await this.writeNote({ ...note, phase: 'moved' });
+  }
 }
 
-/** If the stage is known to fit, a service that was added after the backup may begin with an empty database. */
-function findLacking(wanted: readonly string[], found: readonly string[], isStageChecked: boolean): string[] {
-  const isShard = (name: string): boolean => /^shop_order(_\d)?$/.test(name);
-  const missing = wanted.filter((name) => !found.includes(name) && (!isStageChecked || isShard(name)));
-  const extraShards =
-    wanted.some(isShard) && wanted.every((name) => name !== 'shop_order')
-      ? found.filter((name) => isShard(name) && !wanted.includes(name))
-      : [];
-  return [...missing, ...extraShards];
-}
-
-async function hasAnyData(servers: readonly ContainerServer[]): Promise<boolean> {
-  const answers = servers.map(({ shell, folder }) =>
-    shell.run(bash('[ ! -e "$1/PG_VERSION" ] || echo data', folder)),
-  );
-  return (await Promise.all(answers)).includes('data');
-}
-
-async function countShopOrders(targets: readonly Target[]): Promise<OrderCounts> {
-  const counts = targets.map(async ({ name, members }) => {
-    const primary = await findPrimary(members);
-    if (primary === undefined) throw new Failure(`No server of ${serverName(name)} responds as the primary.`);
-    return countOrders(sqlOfServer(primary));
-  });
-  return joinCounts(await Promise.all(counts));
+/** Returns the epoch in the record of the database failover, or 0 for a single server. */
+async function awaitRecordedEpoch({ members, first }: Target): Promise<number> {
+  const recorded = members.length === 1 ? { epoch: 0 } : await waitFor(() => readRecord(first), patience);
+  if (recorded === undefined) throw new Failure('The database failover does not respond.');
+  return recorded.epoch;
 }
 
 /** The epoch is chosen while all servers are stopped, so no failover can begin the same epoch. */
-async function install(
-  { members, first, folder }: Target,
-  cluster: UnpackedCluster,
-  asideName: string,
-): Promise<void> {
+async function install(target: Target, cluster: UnpackedCluster): Promise<void> {
+  const { members, first, folder } = target;
   if (members.length > 1) {
-    const recorded = await waitFor(() => readRecord(first), patience);
-    if (recorded === undefined) throw new Failure('The database failover does not respond.');
-    const known = await Promise.all(members.map(readKnownEpoch));
-    const epoch = Math.max(cluster.epoch, recorded.epoch, ...known) + 1;
+    const known = await Promise.all([awaitRecordedEpoch(target), ...members.map(readKnownEpoch)]);
+    const epoch = Math.max(cluster.epoch, ...known) + 1;
     await beginEpoch(cluster, epoch, first.name);
     await first.shell.run(bash('echo "$2" >"$1/epoch"', first.volume, String(epoch)));
   }
-  await Promise.all(
-    members.map((one) =>
-      one.shell.run(bash(swap, one.volume, one.folder, asideName, one === first ? folder : '')),
-    ),
-  );
+  await first.shell.run(bash(locked('rm -f ran-alone; mv -T "$3" "$2"'), first.volume, first.folder, folder));
 }
 
 async function readKnownEpoch({ shell, volume }: ContainerServer): Promise<number> {
@@ -225,7 +200,7 @@ async function readRecord({
   shell,
   script,
 }: ContainerServer): Promise<{ epoch: number; primary: string } | undefined> {
-  const ask = ['bash', '-c', '. "$1"; read_record >&2; echo "${epoch-} ${primary-}"', 'bash', script];
+  const ask = bash('set +e; . "$1"; read_record >&2; echo "${epoch-} ${primary-}"', script);
   const [epoch, primary] = (await shell.run(ask).catch(() => '')).split(' ');
   return primary === undefined ? undefined : { epoch: Number(epoch), primary };
 }
@@ -234,7 +209,7 @@ async function readRecord({
  * Starts the servers that a restore holds. The replicas wait until the database failover has adopted the new epoch, because
  * an empty server that the former record names as the primary might create an empty database.
  */
-export async function startRestored({ servers }: ContainerShop, progress: Progress): Promise<void> {
+async function startRestored(servers: readonly ContainerServer[], progress: Progress): Promise<void> {
   const start = async (members: readonly ContainerServer[]): Promise<void> => {
     const [first, ...replicas] = members as [ContainerServer, ...ContainerServer[]];
     if (!(await Promise.all(members.map(isHeld))).includes(true)) return;

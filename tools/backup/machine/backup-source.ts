@@ -9,10 +9,9 @@ import { readDataFiles } from '#launcher/state/replace-data.js';
 import { findLiveRun, readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
 import { dataFolderOf, findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
 import { mebibytes } from '../backup.js';
-import { copyClusters, countOrdersOf } from '../copy-clusters.js';
-import { needsNoGate, type Gates } from '../pause-orders.js';
+import { copyClusters, countOrdersOf, packFiles } from '../copy-clusters.js';
+import { needsNoGate, type Gates } from '../running-shop.js';
 import type { BackupSource } from '../write-backup.js';
-import { archiveOfStopped } from './backup-folder.js';
 import {
   findRunningServer,
   listClusters,
@@ -48,7 +47,11 @@ export function findMachineSource(path: string): BackupSource {
       const before = stopped.map(readControlFile);
       for (const cluster of stopped)
         await progress.step(`copy ${basename(cluster.folder)}, which is stopped`, (report) =>
-          writer.add(cluster.name, archiveOfStopped(cluster)(), () => report(mebibytes(writer.bytes))),
+          writer.add(
+            cluster.name,
+            () => packFiles(ownShell(basename(cluster.folder)), cluster.folder, ['.']),
+            () => report(mebibytes(writer.bytes)),
+          ),
         );
       const findGates = (): Promise<Gates> => Promise.resolve(gatesOf(state, run));
       const pausedMs =
@@ -87,9 +90,14 @@ function refuseUnsteady(state: StateFolder, stopped: readonly StoredCluster[]): 
     );
 }
 
-function gatesOf(state: StateFolder, run: RunRecord | undefined): Gates {
+export function gatesOf(state: StateFolder, run: RunRecord | undefined): Gates {
   const all = (run?.acts?.targets ?? [])
     .filter(({ kind, service }) => kind === 'service' && !needsNoGate(service))
-    .map(({ name, port }) => ({ name, shell: ownShell(name), address: `127.0.0.1:${port}` }));
+    .map(({ name, service, port }) => ({
+      name,
+      service,
+      shell: ownShell(name),
+      address: `127.0.0.1:${port}`,
+    }));
   return { all, adminToken: readFileSync(state.adminTokenPath, 'utf8').trim() };
 }

@@ -1,9 +1,8 @@
 /** Restores a backup into a state folder, and starts its shop. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { memberName, serverName } from '#contract/database/cluster-names.js';
 import {
@@ -12,36 +11,29 @@ import {
   writeClusterRecord,
   type ClusterRecord,
 } from '#database/postgres/cluster-record.js';
-import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import type { Values } from '#launcher/plan/topology.js';
-import { repositoryRoot } from '#launcher/repository.js';
-import { endLauncher, endLeftOvers } from '#launcher/shop/left-overs.js';
-import { OwnRun } from '#launcher/shop/own-run.js';
 import { findMissingData, makeDataFolder } from '#launcher/state/data-folder.js';
 import { finishReplacement, listStore, readDataFiles, replaceData } from '#launcher/state/replace-data.js';
+import { readRestoreNote, writeRestoreNote, type RestoreNote } from '#launcher/state/restore-note.js';
 import { findLiveRun, readRunRecord } from '#launcher/state/run-record.js';
 import { lockForRestore } from '#launcher/state/shop-lock.js';
 import {
   dataFolderOf,
-  findStateFolder,
   openStateFolder,
   recordDataFolder,
   stateArgument,
   type StateFolder,
 } from '#launcher/state/state-folder.js';
 import { findSystemUser } from '#launcher/system/system-user.js';
-import { requirePlace, type Backup } from '../backup.js';
-import { newAsideName, requireOrders, type Restored, type RestoreOptions } from '../restore.js';
+import type { AsideSet, Volume } from '../aside-sets.js';
+import type { Backup } from '../backup.js';
+import type { RestoreSite, Unpacked } from '../restore.js';
+import type { RunningShop } from '../running-shop.js';
 import { Shell, type Words } from '../shell.js';
 import { countOrders, joinCounts, sqlOfFolder, sqlOfServer, type OrderCounts } from '../sql.js';
-import {
-  beginEpoch,
-  newUnpackFolder,
-  removeUnpacked,
-  requireSpace,
-  unpackCluster,
-  type UnpackedCluster,
-} from '../unpack.js';
+import { beginEpoch, newUnpackFolder, requireSpace, unpackCluster, type UnpackedCluster } from '../unpack.js';
+import { readBackupFolder } from './backup-folder.js';
+import { gatesOf } from './backup-source.js';
 import {
   findPostgres,
   findRunningServer,
@@ -50,86 +42,140 @@ import {
   ownShell,
   postgresShell,
   refuseOwnDatabase,
+  volumeOf,
 } from './servers.js';
-import {
-  describeShape,
-  joinUpWords,
-  onFreePort,
-  readUpWords,
-  stageOf,
-  withoutPlace,
-  withUpWords,
-} from './up-words.js';
+import { cli, startRestored, stopShop } from './start-restored.js';
+import { describeShape, joinUpWords, readUpWords, withoutPlace, withUpWords } from './up-words.js';
 
-const cli = [process.execPath, join(repositoryRoot, 'bootstrap/cli.mjs')] as const;
+export class MachineSite implements RestoreSite {
+  /** The options of `up` for the backup that this process has unpacked. */
+  private words: Words | undefined;
 
-export async function restoreOnMachine(
-  backup: Backup,
-  path: string,
-  { progress, confirm }: RestoreOptions,
-): Promise<Restored> {
-  requirePlace(backup, 'machine');
-  const shell = postgresShell('this machine', findPostgres(backup.postgresMajor ?? 0, backup.name));
-  const found = findStateFolder(path);
-  if (found !== undefined && findLiveRun(found) === undefined) finishReplacement(found);
-  const words = chooseUpWords(backup, found);
-  const copies = 1 + (await checkUpWords(words, backup));
-  const state = found && readRunRecord(found) ? found : openStopped(path);
-  using cleanup = new DisposableStack();
-  cleanup.defer(lockForRestore(state));
-  const dataFolder = dataFolderOf(state);
-  await removeUnpacked(ownShell(shell.name), dataFolder);
-  await requireSpace(
-    shell,
-    dataFolder,
-    copies * backup.clusters.reduce((sum, one) => sum + one.unpackedBytes, 0),
-  );
-  const folder = newUnpackFolder(dataFolder);
-  const unpacked = new Map<string, UnpackedCluster>();
-  let aside: string | undefined;
-  let start = words;
-  try {
+  constructor(
+    private readonly state: StateFolder,
+    private readonly progress: Progress,
+  ) {}
+
+  get volumes(): readonly Volume[] {
+    return [volumeOf(this.state)];
+  }
+
+  /** Also completes the replacement of a restore that was killed. */
+  lock(): Promise<AsyncDisposable> {
+    using cleanup = new DisposableStack();
+    cleanup.defer(lockForRestore(this.state));
+    if (findLiveRun(this.state) === undefined) finishReplacement(this.state);
+    const held = cleanup.move();
+    return Promise.resolve({ [Symbol.asyncDispose]: () => Promise.resolve(held.dispose()) });
+  }
+
+  readNote(): Promise<RestoreNote | undefined> {
+    return Promise.resolve(readRestoreNote(this.state));
+  }
+
+  writeNote(note: RestoreNote | undefined): Promise<void> {
+    return Promise.resolve(writeRestoreNote(this.state, note));
+  }
+
+  openSet({ name }: AsideSet): Promise<Backup> {
+    return readBackupFolder(join(dataFolderOf(this.state), name));
+  }
+
+  async unpack(backup: Backup): Promise<Unpacked> {
+    const { state, progress } = this;
+    const shell = postgresShell('this machine', findPostgres(backup.postgresMajor ?? 0, backup.name));
+    const words = chooseUpWords(backup, state);
+    const copies = 1 + (await checkUpWords(words, backup));
+    if (findLiveRun(state) === undefined) openStopped(state);
+    const bytes = backup.clusters.reduce((sum, one) => sum + one.unpackedBytes, 0);
+    await requireSpace(shell, dataFolderOf(state), copies * bytes);
+    const folder = newUnpackFolder(dataFolderOf(state));
+    const unpacked = new Map<string, UnpackedCluster>();
     for (const cluster of backup.clusters) {
       const name = cluster.name ?? '';
       const target = join(folder, 'data', memberName(name, 1));
       const work = (report: (text: string) => void): Promise<UnpackedCluster> =>
-        unpackCluster(shell, target, cluster, () => undefined, report);
+        unpackCluster(shell, target, cluster, { report });
       unpacked.set(name, await progress.step(`unpack ${serverName(name)}`, work));
     }
-    const restored = joinCounts([...unpacked.values()].map(({ orders }) => orders));
-    if (listClusterNames(dataFolder).length > 0)
-      await confirm({ restored, present: await countShopOrders(state).catch(() => undefined) });
-    if (readRunRecord(state) !== undefined) await progress.step('stop the shop', () => stopShop(state));
-    start = await onFreePort(words);
-    aside = await progress.step('replace the data', () => install(state, folder, unpacked, backup, start));
-  } finally {
-    await removeUnpacked(ownShell(shell.name), dataFolder, folder);
+    const replace = async ({ aside }: RestoreNote): Promise<void> => {
+      // From now on the note refuses `up`, so no shop starts on the folder meanwhile.
+      if (readRunRecord(state) === undefined) await stopShop(state);
+      else await progress.step('stop the shop', () => stopShop(state));
+      this.words = words;
+      await progress.step('replace the data', () => install(state, folder, unpacked, backup, words, aside));
+    };
+    return { clusters: [...unpacked.values()], replace };
   }
-  await startShop(state, start, aside);
-  const orders = joinCounts([...unpacked.values()].map((one) => one.orders));
-  requireOrders(orders, await countShopOrders(state));
-  return { orders, aside };
+
+  hasData(): Promise<boolean> {
+    return Promise.resolve(listClusterNames(dataFolderOf(this.state)).length > 0);
+  }
+
+  /** `up` may have started the shop at any time. */
+  isClosed(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
+
+  async countOrders(): Promise<OrderCounts> {
+    const { state } = this;
+    const counts = listClusters(state, dataFolderOf(state)).map((cluster) => {
+      const running = findRunningServer(state, cluster);
+      if (running !== undefined) return countOrders(sqlOfServer(running));
+      const { folder, major } = cluster;
+      return countOrders(sqlOfFolder(postgresShell(folder, findPostgres(major, folder)), folder));
+    });
+    return joinCounts(await Promise.all(counts));
+  }
+
+  start(): Promise<void> {
+    const { state } = this;
+    return startRestored(
+      state,
+      this.words ?? readUpWords(readDataFiles(state, dataFolderOf(state))),
+      this.progress,
+    );
+  }
+
+  /** One rename moves all data, so the set does not exist yet. */
+  async cancel(): Promise<void> {
+    writeRestoreNote(this.state, undefined);
+    await this.start();
+  }
+
+  findRunning(): Promise<RunningShop> {
+    const { state } = this;
+    const run = findLiveRun(state);
+    const clusters = listClusters(state, dataFolderOf(state)).flatMap((cluster) => {
+      const primary = findRunningServer(state, cluster);
+      return primary === undefined ? [] : { name: cluster.name, primary };
+    });
+    return Promise.resolve({
+      stage: run?.stage ?? 0,
+      clusters,
+      findGates: () => Promise.resolve(gatesOf(state, run)),
+    });
+  }
 }
 
 /** Databases that are gone, or that belong to the original of a copied folder, are not this folder's to replace. */
-function openStopped(path: string): StateFolder {
-  const found = findStateFolder(path);
-  if (found !== undefined && findMissingData(found) !== undefined) recordDataFolder(found, undefined);
-  const state = openStateFolder(path);
-  makeDataFolder(state, findSystemUser());
-  return state;
+function openStopped(state: StateFolder): void {
+  if (findMissingData(state) !== undefined) recordDataFolder(state, undefined);
+  makeDataFolder(openStateFolder(state.path), findSystemUser());
 }
 
-/** A shop keeps its own values if they open the backup's databases. A stopped shop otherwise gets the backup's values. */
-function chooseUpWords({ name, files = {} }: Backup, state: StateFolder | undefined): Words {
+/**
+ * A shop keeps its own values if they open the backup's databases, and otherwise gets the backup's values. For a running
+ * shop, a file of another shape is more likely the wrong file.
+ */
+function chooseUpWords({ name, files = {}, isOwnSet = false }: Backup, state: StateFolder): Words {
   const ofBackup = readUpWords(files);
-  if (state === undefined) return withoutPlace(ofBackup);
   const run = findLiveRun(state);
   refuseOwnDatabase(run);
   if (listClusterNames(dataFolderOf(state)).length === 0) return withoutPlace(ofBackup);
   const present = readUpWords(readDataFiles(state, dataFolderOf(state)));
   if (describeShape(present) === describeShape(ofBackup)) return present;
-  if (run === undefined) return joinUpWords(ofBackup, present);
+  if (run === undefined || isOwnSet) return joinUpWords(ofBackup, present);
   throw new Failure(
     `${name} is from ${describeShape(ofBackup)}, and the shop runs at ${describeShape(present)}.\n` +
       `If this is the right file, stop the shop with \`npx tristate down${stateArgument(state.path)}\`. The restore then starts it as it was at the backup.`,
@@ -147,57 +193,35 @@ async function checkUpWords(words: Words, { name }: Backup): Promise<number> {
   return (parse(values) as Values).postgres.replicas;
 }
 
-async function countShopOrders(state: StateFolder): Promise<OrderCounts> {
-  const counts = listClusters(state, dataFolderOf(state)).map((cluster) => {
-    const running = findRunningServer(state, cluster);
-    if (running !== undefined) return countOrders(sqlOfServer(running));
-    const { folder, major } = cluster;
-    return countOrders(sqlOfFolder(postgresShell(folder, findPostgres(major, folder)), folder));
-  });
-  return joinCounts(await Promise.all(counts));
-}
-
-async function stopShop(state: StateFolder): Promise<void> {
-  const run = findLiveRun(state);
-  if (run !== undefined) await endLauncher(run.launcher);
-  await endLeftOvers(state);
-}
-
-/** Claims the state folder as a launcher does, so that no shop starts on it meanwhile. */
 async function install(
   state: StateFolder,
   folder: string,
   unpacked: ReadonlyMap<string, UnpackedCluster>,
   { files = {}, store: storeOfBackup }: Backup,
   words: Words,
-): Promise<string | undefined> {
-  const claim = new OwnRun(state, { stage: stageOf(words), url: '' });
-  await claim.claim(() => undefined);
-  try {
-    for (const [name, cluster] of unpacked) {
-      const present = readPresentRecord(state, name);
-      // The store gets a record before the file does, so a crash can leave the store one epoch ahead.
-      const latest = Math.max(cluster.epoch, present === undefined ? 0 : present.epoch + 1);
-      if (latest === 0) continue;
-      const [epoch, primary] = [latest + 1, memberName(name, 1)];
-      await beginEpoch(cluster, epoch, primary);
-      writeClusterRecord(recordPathOf(join(folder, 'cluster.json'), name), {
-        epoch,
-        primary,
-        phase: 'steady',
-        mode: present?.mode ?? 'hot',
-        synchronous: 'flush',
-        synchronousReplicas: [primary],
-        cloneOrders: {},
-        history: [],
-      });
-    }
-    const store = storeOfBackup ?? listKeptStore(state, words, [...unpacked.keys()]);
-    if (store.length > 0) await ownShell('cp').run(['cp', '-a', ...store, join(folder, 'data')]);
-    return replaceData(state, folder, withUpWords(files, words), newAsideName());
-  } finally {
-    claim.release();
+  aside: string,
+): Promise<void> {
+  for (const [name, cluster] of unpacked) {
+    const present = readPresentRecord(state, name);
+    const latest = Math.max(cluster.epoch, present?.epoch ?? 0);
+    if (latest === 0) continue;
+    // The store gets a record before the file and the servers do, so a crash can leave the store one epoch ahead.
+    const [epoch, primary] = [latest + 2, memberName(name, 1)];
+    await beginEpoch(cluster, epoch, primary);
+    writeClusterRecord(recordPathOf(join(folder, 'cluster.json'), name), {
+      epoch,
+      primary,
+      phase: 'steady',
+      mode: present?.mode ?? 'hot',
+      synchronous: 'flush',
+      synchronousReplicas: [primary],
+      cloneOrders: {},
+      history: [],
+    });
   }
+  const store = storeOfBackup ?? listKeptStore(state, words, [...unpacked.keys()]);
+  if (store.length > 0) await ownShell('cp').run(['cp', '-aL', ...store, join(folder, 'data')]);
+  replaceData(state, folder, withUpWords(files, words), aside);
 }
 
 /**
@@ -219,17 +243,4 @@ function readPresentRecord(state: StateFolder, cluster: string): ClusterRecord |
   } catch {
     return undefined;
   }
-}
-
-/** The output of `up` goes to stderr, like all progress. */
-async function startShop(state: StateFolder, words: Words, aside: string | undefined): Promise<void> {
-  const [program, ...args] = [...cli, 'up', ...words, '--detach', '--state', state.path];
-  const [exitCode] = (await once(spawn(program, args, { stdio: ['ignore', 2, 2] }), 'exit')) as [
-    number | null,
-  ];
-  if (exitCode === 0) return;
-  throw new Failure(
-    `The backup's data is in place${aside === undefined ? '' : `, and the former data is in ${aside}`}, but the shop has not started. To try again:\n` +
-      `  npx tristate up${stateArgument(state.path)} ${words.map(shellWord).join(' ')} --detach`,
-  );
 }

@@ -12,10 +12,11 @@ import { listUsablePostgres } from '#launcher/state/data-folder.js';
 import { explainOtherMajor } from '#launcher/state/other-major.js';
 import { isServerFolder } from '#launcher/state/replace-data.js';
 import type { RunRecord } from '#launcher/state/run-record.js';
-import type { StateFolder } from '#launcher/state/state-folder.js';
+import { dataFolderOf, type StateFolder } from '#launcher/state/state-folder.js';
 import { findProcess, workingFolder } from '#launcher/system/process-table.js';
 import { isSameFile } from '#launcher/state/state-files.js';
 import { findSystemUser } from '#launcher/system/system-user.js';
+import type { Volume } from '../aside-sets.js';
 import { ownDatabaseRefusal } from '../backup.js';
 import { Shell } from '../shell.js';
 import type { RunningServer } from '../sql.js';
@@ -47,6 +48,15 @@ export function findPostgres(major: number, data: string): PostgresInstallation 
   const found = usable.find((installed) => installed.major === major);
   if (found !== undefined) return found;
   throw new Failure(explainOtherMajor(data, major, usable[0]?.major));
+}
+
+export function volumeOf(state: StateFolder): Volume {
+  const [name, folder] = ['this machine', dataFolderOf(state)];
+  return {
+    shell: ownShell(name),
+    folder,
+    postgresShell: (major) => postgresShell(name, findPostgres(major, folder)),
+  };
 }
 
 export function listClusterNames(dataFolder: string): string[] {

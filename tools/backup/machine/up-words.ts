@@ -11,8 +11,15 @@ type DataFiles = Readonly<Record<string, string>>;
 const recordSchema = z.looseObject({
   data: z.array(z.looseObject({ upOptions: z.string() })).default([]),
 });
-const readRecord = (files: DataFiles): z.infer<typeof recordSchema> =>
-  recordSchema.parse(JSON.parse(files[evolveFile] ?? '{"readOnly": []}'));
+
+/** A damaged record counts as missing, as it does for the launcher. */
+function readRecord(files: DataFiles): z.infer<typeof recordSchema> {
+  try {
+    return recordSchema.parse(JSON.parse(files[evolveFile] ?? ''));
+  } catch {
+    return { readOnly: [], data: [] };
+  }
+}
 
 /** Without a front door, a stage uses this many consecutive ports. */
 const portsOfInstances = 3;

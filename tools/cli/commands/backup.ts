@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-import { mebibytes } from '#backup/backup.js';
+import { listSecrets, mebibytes } from '#backup/backup.js';
 import { findContainerSource } from '#backup/containers/container-shop.js';
 import { findMachineSource } from '#backup/machine/backup-source.js';
 import { describeOrders, sumOf } from '#backup/sql.js';
@@ -31,6 +31,7 @@ async function backUp(file: string, { json }: PlaceOptions, command: Command): P
   const orders = await source.countOrders?.().catch(() => undefined);
   const { backup, bytes, pausedMs, earlierFile } = await writeBackup(file, source, progress);
   const { stage, createdAt, postgresMajor } = backup;
+  const secrets = listSecrets(backup);
   if (json)
     return printJson({
       file,
@@ -41,14 +42,17 @@ async function backUp(file: string, { json }: PlaceOptions, command: Command): P
       orders: orders && sumOf(orders),
       pausedMs: Math.round(pausedMs),
       earlierFile,
+      secrets,
     });
   const lines = [
-    `\n${file} has the shop of stage ${stage}, in ${mebibytes(bytes)}. It contains password hashes, so keep it private.`,
+    `\n${file} has the shop of stage ${stage}, in ${mebibytes(bytes)}.`,
     ...(orders === undefined ? [] : [`The shop had ${describeOrders(orders)} when the backup began.`]),
     ...(pausedMs > 0
       ? [`Requests waited for ${Math.ceil(pausedMs)} ms, so that no order is half done in it.`]
       : []),
     ...(earlierFile === undefined ? [] : [`The earlier backup of this name is now ${earlierFile}.`]),
+    '! Keep the file private. It contains:',
+    ...secrets.map((secret) => `  - ${secret}`),
   ];
   process.stdout.write(`${lines.join('\n')}\n`);
 }

@@ -1,30 +1,40 @@
+import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 
-import type { Backup } from '#backup/backup.js';
+import { requirePlace } from '#backup/backup.js';
 import { VolumeMove } from '#backup/containers/move-to-volumes.js';
-import { restoreInContainers } from '#backup/containers/restore-containers.js';
-import { restoreOnMachine } from '#backup/machine/restore-machine.js';
 import { openBackup } from '#backup/open-backup.js';
-import type { Replacement, Restored, RestoreOptions } from '#backup/restore.js';
+import {
+  restore,
+  startTimeoutMs,
+  type Replacement,
+  type Restored,
+  type RestoreOptions,
+} from '#backup/restore.js';
 import { describeOrders, sumOf } from '#backup/sql.js';
 import { newProgress, type Progress } from '#bootstrap/shared/progress.mjs';
-import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Release } from '#kube/release.js';
-import { stateArgument } from '#launcher/state/state-folder.js';
-import { addPlaceOptions, findPlace, type Place, type PlaceOptions } from '../backup-place.js';
+import { findStateFolder, openStateFolder } from '#launcher/state/state-folder.js';
+import {
+  addPlaceOptions,
+  commandAt,
+  findPlace,
+  openSite,
+  setNameIn,
+  type Place,
+  type PlaceOptions,
+} from '../backup-place.js';
 import { confirm } from '../confirm.js';
 import { findLaunchedShop, FoundShop } from '../find-shop.js';
 import { jsonOption, kubeOption, printJson } from '../options.js';
+import { describeSets, describeSpace, ordersOfSet, setAsJson, utcMinute } from '../reports/aside-text.js';
 import { checkShop, type Verification } from './verify.js';
 
 interface Options extends PlaceOptions {
   readonly yes?: true;
 }
-
-/** All pods of a shop start at once, which takes minutes on two cores. */
-const startTimeoutMs = 600_000;
 
 export function addRestore(program: Command): void {
   addPlaceOptions(
@@ -35,10 +45,10 @@ export function addRestore(program: Command): void {
       )
       .argument(
         '<backup...>',
-        'file of `tristate backup`; or a backup of 0.9.0: its folder, or a .tar.gz of each cluster',
+        'file of `tristate backup`; a set that `tristate aside` lists; or a backup of 0.9.0: its folder, or a .tar.gz of each cluster',
       )
       .option('--yes', 'do not ask before present data is set aside'),
-  ).action(restore);
+  ).action(restoreCommand);
 }
 
 export function addMoveToVolumes(program: Command): void {
@@ -58,40 +68,64 @@ export function addMoveToVolumes(program: Command): void {
     .action(moveToVolumes);
 }
 
-async function restore(paths: string[], options: Options, command: Command): Promise<void> {
+async function restoreCommand(paths: string[], options: Options, command: Command): Promise<void> {
   const progress = newProgress({ stream: process.stderr });
-  const backup = await openBackup(paths, progress);
   const place = await findPlace(command);
-  const { orders, aside } = await restoreAt(place, backup, {
+  const setName = paths.length === 1 ? setNameIn(place, paths[0] ?? '') : undefined;
+  const source = setName ?? (await openBackup(paths, progress));
+  if (typeof source !== 'string') {
+    requirePlace(source, place.kind);
+    if (place.kind === 'machine' && findStateFolder(place.state) === undefined) openStateFolder(place.state);
+  }
+  const site = await openSite(place, progress);
+  const commandOf = commandAt(place);
+  await restore(site, source, {
     progress,
-    confirm: (replacement) => confirmReplacement(backup, replacement, options),
+    commandOf,
+    sources: setName === undefined ? paths.map((path) => resolve(path)) : [setName],
+    confirm: (replacement) => confirmReplacement(replacement, options),
+    report: async (restored) => {
+      const [former] = restored.own;
+      if (!options.json)
+        process.stdout.write(`\n${describeRestored(restored, setName ?? paths.join(', '), commandOf)}\n\n`);
+      await endWithVerify(place, options, progress, {
+        orders: sumOf(restored.orders),
+        setAsideIn: former && `${site.volumes[0]?.folder}/${former.name}`,
+        sets: restored.all.map(setAsJson),
+      });
+    },
   });
-  const lines = [`The shop has the ${describeOrders(orders)} of ${backup.name}.`];
-  if (aside !== undefined)
+}
+
+function describeRestored(
+  { outcome, orders, own, all }: Restored,
+  name: string,
+  commandOf: RestoreOptions['commandOf'],
+): string {
+  const has = describeOrders(orders);
+  const [former, ...later] = own;
+  const results = {
+    replaced: `The shop has the ${has} of ${name}.`,
+    continued: `The shop has the ${has} of ${name}, which the interrupted restore had put in place.`,
+    kept: `The interrupted restore is cancelled, and the shop keeps its ${has}.`,
+  };
+  const lines = [results[outcome]];
+  if (former !== undefined)
     lines.push(
-      place.kind === 'machine'
-        ? `Its former data is set aside. To return to it: npx tristate restore${stateArgument(place.state)} ${shellWord(aside)}`
-        : `Its former data is set aside in ${aside}, in the container of each server.`,
+      `Its former data, with ${ordersOfSet(former)}, is set aside. To return to it: ${commandOf(['restore', former.name])}`,
     );
-  if (!options.json) process.stdout.write(`\n${lines.join('\n')}\n\n`);
-  await endWithVerify(place, options, progress, { orders: sumOf(orders), setAsideIn: aside });
+  for (const set of later)
+    lines.push(
+      `The data that it had after an interrupted attempt, with ${ordersOfSet(set)}, is in ${set.name}.`,
+    );
+  if (all.length > 1) lines.push(`\n${describeSets(all)}\n`);
+  if (all.length > 0) lines.push(`${describeSpace(all)} To list or delete sets: ${commandOf(['aside'])}`);
+  return lines.join('\n');
 }
 
-async function restoreAt(place: Place, backup: Backup, options: RestoreOptions): Promise<Restored> {
-  if (place.kind === 'machine') return restoreOnMachine(backup, place.state, options);
-  return restoreInContainers(
-    backup,
-    place.kind === 'compose' ? place.shop : await place.shop.open(),
-    options,
-  );
-}
-
-function confirmReplacement(
-  { name, createdAt }: Backup,
-  { restored, present }: Replacement,
-  { yes }: Options,
-): Promise<void> {
-  const time = createdAt === undefined ? '' : `, from ${createdAt.slice(0, 16).replace('T', ' ')} UTC,`;
+function confirmReplacement({ backup, restored, present }: Replacement, { yes }: Options): Promise<void> {
+  const { name, createdAt } = backup;
+  const time = createdAt === undefined ? '' : `, from ${utcMinute(createdAt)},`;
   const has = present === undefined ? 'data whose orders cannot be counted now' : describeOrders(present);
   process.stderr.write(
     `! The shop has ${has}. ${name}${time} has ${describeOrders(restored)}.\n` +

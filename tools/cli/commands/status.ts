@@ -1,5 +1,9 @@
 import type { Command } from 'commander';
 
+import { findSets, type Volume } from '#backup/aside-sets.js';
+import { volumesOf } from '#backup/containers/container-shop.js';
+import { KubernetesShop } from '#backup/containers/kubernetes.js';
+import { volumeOf } from '#backup/machine/servers.js';
 import { describeAsynchronous, describeWaiting } from '#client/cluster-notices.js';
 import type { Cluster } from '#client/database-client.js';
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
@@ -21,11 +25,14 @@ import {
   type ShopStatus,
 } from '#launcher/shop/inspect-shop.js';
 import { isAlive } from '#launcher/system/process-table.js';
+import { describeInterruptedRestore } from '#launcher/state/restore-note.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state/state-folder.js';
+import { commandAt, type Place } from '../backup-place.js';
 import { findLaunchedShop, findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { alignColumns } from '#rendering/text-table.js';
+import { describeSpace } from '../reports/aside-text.js';
 import { withState } from '../suggested-state.js';
 
 type FoundProcess = ShopStatus['processes'][number];
@@ -45,8 +52,34 @@ export function addStatus(program: Command): void {
 }
 
 async function status(options: ShopOptions): Promise<void> {
+  // A user may lack the right to look into the servers' folders or pods.
+  const space = describeFormerData(options).catch(() => undefined);
   const ready = options.url === undefined ? await showLaunched(options) : await showRemote(options);
+  const text = await space;
+  if (text !== undefined) process.stdout.write(`${text}\n`);
   process.exitCode = ready ? 0 : 1;
+}
+
+/** Names the space that the sets of `aside` take. Undefined without sets, and for a shop of `--url`. */
+async function describeFormerData({
+  state: path,
+  url,
+  release,
+  json,
+}: ShopOptions): Promise<string | undefined> {
+  const describe = async (place: Place, volumes: readonly Volume[]): Promise<string | undefined> => {
+    const sets = await findSets(volumes);
+    return sets.length === 0
+      ? undefined
+      : `\n${describeSpace(sets)} To list or delete sets: ${commandAt(place)(['aside'])}`;
+  };
+  if (json) return undefined;
+  if (release !== undefined) {
+    const shop = new KubernetesShop(release, undefined);
+    return describe({ kind: 'kubernetes', shop, release }, volumesOf(await shop.open()));
+  }
+  const state = url === undefined ? findStateFolder(path) : undefined;
+  return state && describe({ kind: 'machine', state: path }, [volumeOf(state)]);
 }
 
 /** Prints what endangers or stops the writes. A shop whose database failover does not respond gets no notice. */
@@ -98,6 +131,8 @@ async function showLaunched(options: ShopOptions): Promise<boolean> {
   const state = findStateFolder(path) ?? findLostStateFolder(path);
   const recorded = state && readRunRecord(state);
   if (recorded?.trouble !== undefined) process.stderr.write(`! ${recorded.trouble}\n`);
+  const interruption = state && describeInterruptedRestore(state);
+  if (interruption !== undefined) process.stderr.write(`! ${interruption}\n`);
   // The record of a shop that has stopped because of trouble remains only for that message.
   const hasStopped =
     recorded?.trouble !== undefined && ![recorded.launcher, ...recorded.processes].some(isAlive);

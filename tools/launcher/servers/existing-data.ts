@@ -1,5 +1,5 @@
-import { existsSync, mkdtempSync, readdirSync, renameSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdtempSync, readdirSync, renameSync, rmdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { clusterOfDatabase, clusterOfMember, sharedCluster } from '#contract/database/cluster-names.js';
@@ -91,14 +91,32 @@ export function refuseOtherLayout(values: Values, dataFolder: string, existing: 
  * @returns notices
  */
 export function setAsideResizedStore(dataFolder: string, replicas: number): string[] {
-  const members = readdirSync(dataFolder).filter((name) => /^store-\d$/.test(name));
+  const members = listStoreMembers(dataFolder);
   const highest = Math.max(0, ...members.map((name) => Number(name.at(-1))));
   // All sizes are odd. The last member may have lost its folder.
   const size = highest % 2 === 0 ? highest + 1 : highest;
   if (replicas === 0 || members.length === 0 || size === replicas) return [];
-  const aside = mkdtempSync(join(dataFolder, 'former-store-'));
-  for (const name of members) renameSync(join(dataFolder, name), join(aside, name));
+  const aside = setStoreAside(dataFolder);
   return [
     `store.replicas changed from ${size} to ${replicas}, so the store begins empty: strategies, weights and settings return to the values. Its former data is in ${aside}.`,
   ];
+}
+
+const listStoreMembers = (folder: string): string[] =>
+  readdirSync(folder).filter((name) => /^store-\d$/.test(name));
+
+/** @returns the folder that now has the members of the stopped store, or undefined without a store */
+export function setStoreAside(dataFolder: string): string | undefined {
+  const members = listStoreMembers(dataFolder);
+  if (members.length === 0) return undefined;
+  const aside = mkdtempSync(join(dataFolder, 'former-store-'));
+  for (const name of members) renameSync(join(dataFolder, name), join(aside, name));
+  return aside;
+}
+
+/** Undoes `setStoreAside`. A store that has started meanwhile is set aside in turn. */
+export function returnStore(aside: string): void {
+  setStoreAside(dirname(aside));
+  for (const name of listStoreMembers(aside)) renameSync(join(aside, name), join(dirname(aside), name));
+  rmdirSync(aside);
 }

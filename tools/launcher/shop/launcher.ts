@@ -3,6 +3,7 @@ import { recoverOptions } from '../evolve/restore-state.js';
 import { LocalConsole, type ConsoleOptions } from './local-console.js';
 import type { LocalShopOptions, StartedShop } from './local-shop.js';
 import { OwnRun } from './own-run.js';
+import { refuseUnfinishedRestore, reportInterruptedRestore } from '../state/restore-note.js';
 import { findLiveRun } from '../state/run-record.js';
 import { endShopUser } from '../state/shop-lock.js';
 import { shopValues } from '../servers/shop-values.js';
@@ -61,10 +62,14 @@ export class Launcher {
   /** Starts console and shop at the same time. After an error, it ends both and throws. */
   async start(): Promise<StartedLauncher> {
     try {
+      refuseUnfinishedRestore(this.state);
       // `claim` stops the processes of a crashed launcher, which may still serve traffic, so first check that the new
       // shop can start. If another launcher is running, the check is unnecessary, because `claim` fails.
       if (findLiveRun(this.state) === undefined) await this.shop.check();
       await this.run.claim((text) => this.options.progress.line(text));
+      // A restore writes its note, and then stops the launcher that has the claim. So either of the two sees the other.
+      refuseUnfinishedRestore(this.state);
+      reportInterruptedRestore(this.state, (text) => this.options.progress.line(text));
       const consoleUrl = await this.console?.choosePort();
       const [started] = await Promise.all([this.shop.start(consoleUrl), this.console?.start()]);
       this.publishActions();

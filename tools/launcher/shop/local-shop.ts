@@ -185,7 +185,7 @@ export class LocalShop {
     await this.checkServers();
     const former = readRunRecord(this.state);
     if (former === undefined) return;
-    const freed = [Number(new URL(former.url).port), ...former.processes.map((one) => one.port)];
+    const freed = [Number(URL.parse(former.url)?.port), ...former.processes.map((one) => one.port)];
     for (const one of publicPorts(this.values, port))
       if (!freed.includes(one)) await refuseTakenPort(one, port);
   }

@@ -47,14 +47,14 @@ export function readDataFiles(state: StateFolder, dataFolder: string): Record<st
 /**
  * @param prepared a folder in the data folder, with the servers' folders in `data`, and the clusters' records
  * @param files as from `readDataFiles`
- * @returns the folder with the former data, or undefined if the shop had no databases
+ * @param asideName the folder for the former data, which is not created if the shop has no databases
  */
 export function replaceData(
   state: StateFolder,
   prepared: string,
   files: Readonly<Record<string, string>>,
   asideName: string,
-): string | undefined {
+): void {
   finishReplacement(state);
   for (const folder of ['secrets', `${asideName}/data`, `${asideName}/secrets`])
     mkdirSync(join(prepared, folder), { recursive: true, mode: 0o700 });
@@ -63,37 +63,32 @@ export function replaceData(
       writeFileDurably(join(prepared, path), text, 0o600);
   execFileSync('sync', ['-f', prepared]);
   renameSync(prepared, replacementOf(state));
-  return finishReplacement(state);
+  finishReplacement(state);
 }
 
 /** Completes a replacement that was decided, also by a process that was killed. Does nothing without one. */
-export function finishReplacement(state: StateFolder): string | undefined {
+export function finishReplacement(state: StateFolder): void {
   const [dataFolder, replacement] = [dataFolderOf(state), replacementOf(state)];
-  if (!existsSync(replacement)) return undefined;
+  if (!existsSync(replacement)) return;
   const [asideName] = list(replacement, (name) => name.startsWith('aside-'));
-  const aside = asideName === undefined ? undefined : setAside(state, asideName);
+  if (asideName !== undefined) setAside(state, asideName);
   replaceFiles(join(replacement, 'secrets'), state.secretsFolder, isDataSecret);
   replaceFiles(replacement, state.path, isRecord);
   moveData(join(replacement, 'data'), dataFolder);
   for (const folder of [state.path, dataFolder]) execFileSync('sync', ['-f', folder]);
   removeFolder(replacement);
-  return aside;
 }
 
 /** Ends by moving its folder out of the replacement, so that a repetition never sets the new data aside. */
-function setAside(state: StateFolder, name: string): string | undefined {
+function setAside(state: StateFolder, name: string): void {
   const [dataFolder, folder] = [dataFolderOf(state), join(replacementOf(state), name)];
   replaceFiles(state.secretsFolder, join(folder, 'secrets'), isDataSecret);
   replaceFiles(state.path, folder, isRecord);
   updateIdentity(folder, { id: randomUUID() });
   moveData(dataFolder, join(folder, 'data'));
-  if (list(join(folder, 'data'), isServerFolder).length === 0) {
-    removeFolder(folder);
-    return undefined;
-  }
+  if (list(join(folder, 'data'), isServerFolder).length === 0) return removeFolder(folder);
   execFileSync('sync', ['-f', folder]);
   renameSync(folder, join(dataFolder, name));
-  return join(dataFolder, name);
 }
 
 /** Copies, because the state folder and the data folder can be on different disks. */

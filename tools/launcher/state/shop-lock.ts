@@ -13,6 +13,7 @@ interface ShopUser extends ProcessId {
 }
 
 const pathOf = (state: StateFolder): string => join(state.path, 'lab.json');
+const restorePathOf = (state: StateFolder): string => join(state.path, 'restore.json');
 
 /** Another command has reserved the shop. Two labs or load tests would measure each other's faults and load. */
 export class ShopInUse extends Failure {
@@ -42,7 +43,11 @@ export function lockShop(state: StateFolder, run: string): () => void {
  * @throws ShopInUse
  */
 export function lockForRestore(state: StateFolder): () => void {
-  return lock(join(state.path, 'restore.json'), 'restore');
+  return lock(restorePathOf(state), 'restore');
+}
+
+export function isRestoreRunning(state: StateFolder): boolean {
+  return findUser(restorePathOf(state)) !== undefined;
 }
 
 function lock(path: string, run: string): () => void {

@@ -1,15 +1,22 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readdirSync, statfsSync, writeFileSync, rmSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { chmodSync, existsSync, mkdirSync, readdirSync, statfsSync, writeFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
+import { readRunRecord } from '#launcher/state/run-record.js';
+import { dataFolderOf, findStateFolder } from '#launcher/state/state-folder.js';
+import { killTree } from '#launcher/system/freeze-tree.js';
 import { atomicProtocols, richAccounts } from '../../../support/customer/plan.js';
 import { TestCustomer } from '../../../support/customer/test-customer.js';
 import { itIf } from '../../../support/run/it-if.js';
 import { newTempFolder } from '../../../support/run/temp-folder.js';
 import { backUp, backupArguments, interruptAt, restore, restoreArguments } from '../backups.js';
+import { placeOrder } from '../place-order.js';
 import { patient, TestShop, tristate } from '../shop.js';
+import { Customer, plentifulProducts } from '../shop-client.js';
+import { waitUntil } from '../wait-until.js';
 
 jest.setTimeout(900_000);
 
@@ -102,6 +109,103 @@ it('restores after failovers while customers buy, also after kills, keeps its se
   expect((await early.order()).status).toBe('CONFIRMED');
   await early.requireCorrectBooks();
   expect((await shop.verify()).ok).toBe(true);
+});
+
+/** Places an order. @returns a function that reads the order with the session of its response */
+async function orderInSession() {
+  const customer = await Customer.open(shop.url);
+  const [{ sku }] = await plentifulProducts(customer);
+  const { status, body, headers } = await placeOrder(customer, { items: [{ sku, quantity: 1 }] });
+  expect(status).toBe(201);
+  const sent = { authorization: `Bearer ${customer.token}`, 'x-session': headers.get('x-session') };
+  return async () => {
+    const response = await fetch(`${shop.url}/api/orders/${body.id}`, { headers: sent });
+    return response.ok ? 'found' : (await response.json()).code;
+  };
+}
+
+const dataPath = (...names) => join(dataFolderOf(findStateFolder(shop.stateFolder)), ...names);
+const down = () => tristate(['down', '--state', shop.stateFolder]);
+
+it('tells each session whose order is gone, after a restore and after the return from it', async () => {
+  await start(5);
+  const early = await orderInSession();
+  await backUp(shop, file);
+  const late = await orderInSession();
+  for (let count = 0; count < 20; count++) await orderInSession();
+  const { setAsideIn } = await restore(shop, file);
+  const between = await orderInSession();
+  expect([await early(), await late(), await between()]).toEqual(['found', 'session-lost', 'found']);
+  await restore(shop, setAsideIn);
+  expect([await early(), await late(), await between()]).toEqual(['found', 'found', 'session-lost']);
+});
+
+it('returns to a set of which only a killed replica is left, with the orders since the last failover', async () => {
+  await start(5, ['postgres.replicas=1']);
+  await backUp(shop, file);
+  expect(await tristate(['database', 'failover', '--state', shop.stateFolder])).toMatchObject({
+    exitCode: 0,
+  });
+  await waitUntil('the clone', 120_000, () => existsSync(dataPath('postgres-1/standby.signal')) || undefined);
+  const read = await orderInSession();
+  const { launcher, processes } = readRunRecord(findStateFolder(shop.stateFolder));
+  for (const one of [launcher, ...processes]) killTree(one);
+  await down();
+  rmSync(dataPath('postgres-2'), { recursive: true });
+
+  const { setAsideIn, sets } = await restore(shop, file);
+  expect(sets).toMatchObject([{ orders: 1 }]);
+  expect((await restore(shop, setAsideIn)).verify.ok).toBe(true);
+  expect(await read()).toBe('found');
+});
+
+it('restores although the store, the records and the primary are damaged', async () => {
+  await start(10);
+  const read = await orderInSession();
+  await backUp(shop, file);
+  await down();
+  for (const member of ['store-1', 'store-2', 'store-3'])
+    for (const name of readdirSync(dataPath(member)).filter((one) => /^(log|snapshot)-/.test(one)))
+      writeFileSync(dataPath(member, name), 'damaged '.repeat(100));
+  writeFileSync(dataPath('postgres-1/global/pg_control'), 'damaged');
+  expect(await restore(shop, file)).toMatchObject({ orders: 1, sets: [{ orders: 1 }], verify: { ok: true } });
+
+  await down();
+  for (const path of [dataPath('evolve.json'), join(shop.stateFolder, 'cluster.json')])
+    writeFileSync(path, '{"dam');
+  expect(await restore(shop, file)).toMatchObject({ orders: 1, verify: { ok: true } });
+  expect(await read()).toBe('found');
+});
+
+it.each([8, 9])('has no half-done order of a client that has left, at stage %i', async (stage) => {
+  await start(stage);
+  const customer = await Customer.open(shop.url);
+  const [{ sku }] = await plentifulProducts(customer);
+  const faults = new ControlClient(new FrontDoorClient(shop.url), shop.adminToken).faults;
+  await faults.add({
+    point: 'account.apply.before-reply',
+    action: 'delay',
+    durationMs: 1_000,
+    ttlMs: 60_000,
+  });
+  const backup = backUp(shop, file);
+  let isDone = false;
+  void backup.finally(() => (isDone = true)).catch(() => undefined);
+  while (!isDone)
+    await fetch(`${shop.url}/api/orders`, {
+      method: 'POST',
+      headers: {
+        authorization: `Bearer ${customer.token}`,
+        'content-type': 'application/json',
+        'idempotency-key': randomUUID(),
+      },
+      body: JSON.stringify({ items: [{ sku, quantity: 1 }] }),
+      signal: AbortSignal.timeout(200),
+    }).catch(() => undefined);
+  await backup;
+  const { stdout, stderr } = await tristate(restoreArguments(shop, file, '--yes'));
+  expect(stderr).not.toContain('half-done');
+  expect(stdout).toMatch(/has the [1-9]\d* orders? of[^]*All invariants hold/);
 });
 
 it('refuses the backup of another stage while the shop runs, and starts a stopped shop at that stage', async () => {

@@ -65,7 +65,7 @@ const seededHarnesses: Harness[] = [
     withSeed: (seed) => ({ args: ['-t', runsOfSeed(seed)], env: { TRISTATE_COMBINATION_SEED: `${seed}` } }),
   },
   {
-    ...newUnit('evolve-sequences', 8, 'test', '--runTestsByPath', sequenceSuite),
+    ...newUnit('evolve-sequences', 14, 'test', '--runTestsByPath', sequenceSuite),
     code: crashCode,
     withSeed: (seed) => ({ env: { TRISTATE_SEQUENCE_SEED: `${seed}` } }),
   },
@@ -107,7 +107,7 @@ const suiteRows: Row[] = [
   ['e2e/evolve', 10, 'e2e/on-demand/evolve'],
   ['e2e/disturbances', 15, 'e2e/on-demand/(disturbances|hostile|releases|watch)'],
   ['e2e/own-values', 6, 'e2e/on-demand/(own-values|separate|shipping|tickets|external)'],
-  ['e2e/backup', 5, 'e2e/on-demand/backup'],
+  ['e2e/backup', 12, 'e2e/on-demand/backup'],
   ['e2e/on-demand', 15, 'e2e/on-demand/'],
   ['e2e/unsampled', 15, 'e2e/'],
 ];

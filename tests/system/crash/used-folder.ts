@@ -42,12 +42,12 @@ export class UsedFolder {
   }
 
   /** @param onText gets all output so far */
-  async paste(line: string, onText?: (text: string) => void): Promise<Output> {
+  async paste(line: string, onText?: (text: string) => void, detached = false): Promise<Output> {
     const commands = line.replaceAll('npx tristate', `"${process.execPath}" "${cliPath}"`).split(' && ');
     // With `exec`, a signal reaches the last command.
     const script = [...commands.slice(0, -1), `exec ${commands.at(-1)}`].join(' && ');
     const env = { ...process.env, ...this.environment };
-    this.command = spawn('sh', ['-c', `exec 2>&1; ${script}`], { cwd: repository, env });
+    this.command = spawn('sh', ['-c', `exec 2>&1; ${script}`], { cwd: repository, env, detached });
     let text = '';
     this.command.stdout!.setEncoding('utf8').on('data', (chunk) => {
       text += chunk;
@@ -60,6 +60,18 @@ export class UsedFolder {
 
   tristate(words: string, onText?: (text: string) => void): Promise<Output> {
     return this.paste(`npx tristate ${words} --state ${this.shop.stateFolder}`, onText);
+  }
+
+  /** Sends a signal to the command and its children, as a terminal does, when the command has printed `moment`. */
+  async interrupt(words: string, moment: string | undefined, signal: NodeJS.Signals): Promise<Output> {
+    let isSent = false;
+    const onText = (text: string): void => {
+      if (isSent || moment === undefined || !text.includes(moment) || this.command.exitCode !== null) return;
+      isSent = process.kill(-this.command.pid!, signal);
+    };
+    const output = await this.paste(`npx tristate ${words} --state ${this.shop.stateFolder}`, onText, true);
+    if (isSent) this.transcript += `(${signal} after "${moment}")\n`;
+    return output;
   }
 
   /** Stops the running stage first. With patience, so that a busy machine neither ends a lease nor gives up a pause. */

@@ -159,10 +159,11 @@ async function replace(
       phase: isNew ? 'announced' : before.phase,
     };
     await site.writeNote(note);
-    if (hasData)
-      progress.line(
-        `  The present data is set aside as ${note.aside}. To return to it: ${commandOf(['restore', note.aside])}`,
-      );
+    const wayBack =
+      note.earlier[0] === undefined
+        ? `To return to it: ${commandOf(['restore', note.aside])}`
+        : `The data from before the interrupted restore stays in ${note.earlier[0]}.`;
+    if (hasData) progress.line(`  The present data will be set aside as ${note.aside}. ${wayBack}`);
     progress.line('  The shop closes now. If this command is interrupted, run it again.');
     await unpacked.replace(note);
     await site.writeNote({ ...note, phase: 'installed' });

@@ -6,7 +6,12 @@ import { kubeVersionOption } from '#kube/chart-needs.js';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
-import { moveDespiteKills, restoreAfterKill, withBackupFolder } from './backup-checks.js';
+import {
+  moveDespiteKills,
+  restoreAfterKill,
+  returnFromWrongBackup,
+  withBackupFolder,
+} from './backup-checks.js';
 import { CalmChecks } from './calm-checks.js';
 import type { Check, Target } from './check.js';
 import { helm, kubectl, namespace, pollLater, run, tristate } from './commands.js';
@@ -100,6 +105,11 @@ export class ChartChecks {
             '--set',
             'postgres.layout=separate,postgres.replicas=1',
           ),
+        { installation: false },
+      ],
+      [
+        'backup: the way back from a wrong backup has every order',
+        returnFromWrongBackup,
         { installation: false },
       ],
       ['backup: a release moves onto volumes despite kills', moveDespiteKills, { installation: false }],

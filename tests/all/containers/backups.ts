@@ -37,6 +37,34 @@ export async function restore(containers: Containers, file: string): Promise<voi
   assert.match(await tristate(containers, [...restoreCommand, '--yes'], file), /All invariants hold/);
 }
 
+/** Returns to the oldest set, although a server is stopped and the store is damaged. @returns the orders of that set */
+export async function returnToFirstSet(containers: Containers): Promise<number> {
+  const [list = [], back = []] = commandsOfManual('backup.md', 'The way back');
+  const { sets } = JSON.parse(await tristate(containers, [...list, '--json'], '')) as {
+    sets: { name: string; orders: number }[];
+  };
+  const compose = (...words: string[]): void => {
+    const [program, ...args] = containers.commandLine(...words);
+    execFileSync(program, args, { stdio: 'ignore' });
+  };
+  const store = ['store-1', 'store-2', 'store-3'];
+  for (const name of store)
+    compose(
+      'exec',
+      '-T',
+      name,
+      'sh',
+      '-c',
+      'for file in /var/lib/tristate/store/snapshot-*; do echo damaged >$file; done',
+    );
+  compose('restart', ...store);
+  compose('stop', 'postgres-1');
+  const command = back.map((word) => (word.startsWith('aside-') ? sets[0]!.name : word));
+  const output = await tristate(containers, [...command, '--yes'], '');
+  assert.match(output, new RegExp(`has the ${sets[0]!.orders} orders of[^]*All invariants hold`));
+  return sets[0]!.orders;
+}
+
 /** Writes a backup of 0.9.0. The server may be a replica. */
 export function saveAsFormerly(containers: Containers, server: string, file: string): void {
   const [program, ...args] = containers.commandLine('exec', '-T', server, 'sh', '-c', formerCommand);

@@ -6,7 +6,7 @@ import { FrontDoorClient } from '#client/front-door-client.js';
 import { listPlentifulProducts } from '#client/products.js';
 import { TestCustomer } from '../../support/customer/test-customer.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { backUp, emptyServers, restore, withBackupFile } from './backups.js';
+import { backUp, emptyServers, restore, returnToFirstSet, withBackupFile } from './backups.js';
 import { loadThroughConsole, orderThroughConsole } from './console-checks.js';
 import type { Containers } from './containers.js';
 import { ProcessFaults } from './process-faults.js';
@@ -128,7 +128,9 @@ export class ShopChecks {
     await withBackupFile(async (file) => {
       const buyer = await TestCustomer.open(containers.url, { checksStock: false, deadlineMs });
       await buyer.during(() => backUp(containers, file), { pauseMs: 100 });
+      const { length: confirmed } = buyer.confirmed.filter(({ kind }) => kind === 'order');
       await buyer.during(() => restore(containers, file), { pauseMs: 1_000 });
+      assert.ok((await returnToFirstSet(containers)) > confirmed);
       await emptyServers(containers);
       await restore(containers, file);
     });

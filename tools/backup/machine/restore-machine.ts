@@ -45,7 +45,15 @@ import {
   volumeOf,
 } from './servers.js';
 import { cli, startRestored, stopShop } from './start-restored.js';
-import { describeShape, joinUpWords, readUpWords, withoutPlace, withUpWords } from './up-words.js';
+import {
+  describeShape,
+  hasUpWords,
+  joinUpWords,
+  readUpWords,
+  stageOf,
+  withoutPlace,
+  withUpWords,
+} from './up-words.js';
 
 export class MachineSite implements RestoreSite {
   /** The options of `up` for the backup that this process has unpacked. */
@@ -173,7 +181,10 @@ function chooseUpWords({ name, files = {}, isOwnSet = false }: Backup, state: St
   const run = findLiveRun(state);
   refuseOwnDatabase(run);
   if (listClusterNames(dataFolderOf(state)).length === 0) return withoutPlace(ofBackup);
-  const present = readUpWords(readDataFiles(state, dataFolderOf(state)));
+  const own = readDataFiles(state, dataFolderOf(state));
+  if (!hasUpWords(own) && (run === undefined || run.stage === stageOf(ofBackup)))
+    return withoutPlace(ofBackup);
+  const present = readUpWords(own);
   if (describeShape(present) === describeShape(ofBackup)) return present;
   if (run === undefined || isOwnSet) return joinUpWords(ofBackup, present);
   throw new Failure(

@@ -40,7 +40,7 @@ export async function startRestored(state: StateFolder, words: Words, progress: 
     progress.line('! The shop has not started with its store, and now starts with an empty store.');
     if (await up(state, words))
       return progress.line(
-        `! The store was damaged, so strategies, weights and settings have returned to the values. Its files are in ${former}.`,
+        `! The shop has started only with an empty store, so strategies, weights and settings have returned to the values. The former store is in ${former}.`,
       );
     await stopShop(state);
     returnStore(former);

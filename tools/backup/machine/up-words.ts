@@ -35,6 +35,8 @@ export function readUpWords(files: DataFiles): Words {
     .filter((word) => word !== '--detach');
 }
 
+export const hasUpWords = (files: DataFiles): boolean => readRecord(files).data.length > 0;
+
 /** A shop that has never finished a start has no record, and neither has the data of an early release. */
 function guessStage(files: DataFiles): number {
   const has = (database: string): boolean => `secrets/database-${database}.password` in files;

@@ -42,6 +42,11 @@ const isInUse = ({ name }: AsideSet, note: RestoreNote | undefined): boolean =>
 async function aside(options: Options, command: Command): Promise<void> {
   const progress = newProgress({ stream: process.stderr });
   const place = await findPlace(command);
+  const stopped = place.kind === 'compose' ? place.shop.servers.find(({ start }) => start) : undefined;
+  if (stopped !== undefined)
+    throw new Failure(
+      `${stopped.name} is stopped, and has a part of each set. Start it with \`docker compose up --detach\`.`,
+    );
   const site = await openSite(place, progress);
   await using _lock = await site.lock();
   const note = await site.readNote();

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 
+import type { AsideSet } from '#backup/aside-sets.js';
 import { requirePlace } from '#backup/backup.js';
 import { VolumeMove } from '#backup/containers/move-to-volumes.js';
 import { openBackup } from '#backup/open-backup.js';
@@ -110,13 +111,17 @@ function describeRestored(
     kept: `The interrupted restore is cancelled, and the shop keeps its ${has}.`,
   };
   const lines = [results[outcome]];
-  if (former !== undefined)
-    lines.push(
-      `Its former data, with ${ordersOfSet(former)}, is set aside. To return to it: ${commandOf(['restore', former.name])}`,
-    );
+  const returnTo = (set: AsideSet): string => commandOf(['restore', set.name]);
+  if (former !== undefined) {
+    const data =
+      later.length === 0
+        ? 'Its former data'
+        : `Its data from before the interrupted restore of ${utcMinute(former.setAsideAt)}`;
+    lines.push(`${data}, with ${ordersOfSet(former)}, is set aside. To return to it: ${returnTo(former)}`);
+  }
   for (const set of later)
     lines.push(
-      `The data that it had after an interrupted attempt, with ${ordersOfSet(set)}, is in ${set.name}.`,
+      `The data that it has had since then, with ${ordersOfSet(set)}, is set aside too. For that data instead: ${returnTo(set)}`,
     );
   if (all.length > 1) lines.push(`\n${describeSets(all)}\n`);
   if (all.length > 0) lines.push(`${describeSpace(all)} To list or delete sets: ${commandOf(['aside'])}`);

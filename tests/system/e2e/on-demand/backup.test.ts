@@ -2,9 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, statfsSync, writeFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
+import { asSuperuser } from '#launcher/postgres/roles.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { dataFolderOf, findStateFolder } from '#launcher/state/state-folder.js';
 import { killTree } from '#launcher/system/freeze-tree.js';
@@ -181,13 +183,12 @@ it.each([8, 9])('has no half-done order of a client that has left, at stage %i',
   await start(stage);
   const customer = await Customer.open(shop.url);
   const [{ sku }] = await plentifulProducts(customer);
-  const faults = new ControlClient(new FrontDoorClient(shop.url), shop.adminToken).faults;
-  await faults.add({
-    point: 'account.apply.before-reply',
-    action: 'delay',
-    durationMs: 1_000,
-    ttlMs: 60_000,
-  });
+  const state = findStateFolder(shop.stateFolder);
+  const { port } = readRunRecord(state).processes.find(({ name }) => name === 'postgres-1');
+  const delayDebits = `
+    CREATE FUNCTION slowly() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.4); RETURN NEW; END';
+    CREATE TRIGGER slowly BEFORE INSERT ON account.entries FOR EACH STATEMENT EXECUTE FUNCTION slowly()`;
+  await asSuperuser(state, port, (client) => client.query(delayDebits), 'shop_account');
   const backup = backUp(shop, file);
   let isDone = false;
   void backup.finally(() => (isDone = true)).catch(() => undefined);
@@ -201,7 +202,7 @@ it.each([8, 9])('has no half-done order of a client that has left, at stage %i',
       },
       body: JSON.stringify({ items: [{ sku, quantity: 1 }] }),
       signal: AbortSignal.timeout(200),
-    }).catch(() => undefined);
+    }).catch(() => delay(300));
   await backup;
   const { stdout, stderr } = await tristate(restoreArguments(shop, file, '--yes'));
   expect(stderr).not.toContain('half-done');

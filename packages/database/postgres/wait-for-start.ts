@@ -50,11 +50,24 @@ export async function untilReachable<T>(
     try {
       return await step();
     } catch (error) {
+      if (isClosed(error)) throw new Error(`${error.message}. ${closedAdvice}`, { cause: error });
       if (!isUnreachable(error) || performance.now() - sinceMs > deadlineMs) throw error;
       logger.warn({ err: error }, 'the database cannot be reached; trying again');
       await delay(pollMs);
     }
   }
+}
+
+const closedAdvice =
+  'If the shop was rolled back, the data of this database has moved to a later stage. Upgrade to that stage again: see "After a rollback" in docs/reference/kubernetes.md.';
+
+/** True if the role lacks the privilege CONNECT, which services/evolve/moved-databases.ts takes away. */
+function isClosed(error: unknown): error is Error {
+  return (
+    error instanceof Error &&
+    sqlStateOf(error) === sqlState.insufficientPrivilege &&
+    error.message.startsWith('permission denied for database')
+  );
 }
 
 /** Errors of pg for a failed or broken connection have no SQLSTATE. */

@@ -7,18 +7,20 @@
  */
 import { createLogger } from '#service-kit/logging/logger.js';
 import { carryData } from '#services/monolith/carry-data.module.js';
-import { planSchema, urlOf } from './plan.js';
-import { admitFormerStage, createDatabases, findPrimary, shutOutFormerStage } from './primary.js';
+import { shutOutFormerStage, withFormerDatabases } from './moved-databases.js';
+import { planSchema } from './plan.js';
+import { createDatabases, findPrimary } from './primary.js';
 
 const logger = createLogger({ name: 'evolve', service: 'evolve', logLevel: 'info' });
 try {
   const plan = planSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
   const primary = await findPrimary(plan);
   await createDatabases(plan, primary);
-  await admitFormerStage(plan, primary);
   const { from, to, toStage } = plan;
   const startedAtMs = performance.now();
-  const carried = await carryData({ from, to, toStage, logger, urlOf: (name) => urlOf(plan, primary, name) });
+  const carried = await withFormerDatabases(plan, primary, (urlOf) =>
+    carryData({ from, to, toStage, logger, urlOf }),
+  );
   await shutOutFormerStage(plan, primary);
   const durationMs = Math.round(performance.now() - startedAtMs);
   if (carried.ownObjects.length > 0)

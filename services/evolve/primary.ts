@@ -9,8 +9,6 @@ const connectTimeoutMs = 5_000;
 /** Longer than a failover, and than a NetworkPolicy needs to admit a new pod. */
 const maxSearchMs = 60_000;
 const searchIntervalMs = 500;
-/** The wait for a replica to learn of a changed role. A replica that lags more gets no reads. */
-const maxReplayMs = 10_000;
 
 /** HOST:PORT of the server that accepts writes. Replicas and a primary without its lease are read-only. */
 export async function findPrimary(plan: Plan): Promise<string> {
@@ -60,48 +58,13 @@ export async function createDatabases(plan: Plan, primary: string): Promise<void
   });
 }
 
-/** Lets the roles of the former databases log in, which an earlier run may have forbidden. */
-export async function admitFormerStage(plan: Plan, primary: string): Promise<void> {
-  await alterFormerRoles(plan, primary, 'LOGIN');
-}
-
-/**
- * Ends the sessions of the former stage, and forbids new ones. Its pods run until Kubernetes has replaced them, and would
- * answer from data that lacks the new stage's orders. After a rollback, postgres-server.sh lets their roles log in again.
- */
-export async function shutOutFormerStage(plan: Plan, primary: string): Promise<void> {
-  const roles = await alterFormerRoles(plan, primary, 'NOLOGIN');
-  if (roles.length === 0) return;
-  const ofRoles = 'ANY ($1::text[])';
-  const endSessions = async (client: pg.Client): Promise<void> => {
-    const deadlineMs = performance.now() + maxReplayMs;
-    const mayLogIn = `SELECT FROM pg_roles WHERE rolcanlogin AND rolname = ${ofRoles}`;
-    while ((await client.query(mayLogIn, [roles])).rows.length > 0 && performance.now() < deadlineMs)
-      await delay(searchIntervalMs);
-    await client.query(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${ofRoles}`, [
-      roles,
-    ]);
-  };
-  await withSession(urlOf(plan, primary, 'postgres'), endSessions);
-  // A server that is down, or that this upgrade adds, has no sessions.
-  const others = plan.servers.filter((server) => server !== primary);
-  await Promise.allSettled(others.map((server) => withSession(urlOf(plan, server, 'postgres'), endSessions)));
-}
-
-/** Returns the roles. There are none on an external server, where the Job may not change roles. */
-async function alterFormerRoles(plan: Plan, primary: string, option: 'LOGIN' | 'NOLOGIN'): Promise<string[]> {
-  if (plan.create.length === 0) return [];
-  const roles = [...new Set(Object.values(plan.from).flat())].filter((name) => !plan.create.includes(name));
-  await withSession(urlOf(plan, primary, 'postgres'), async (client) => {
-    for (const role of roles) await client.query(`ALTER ROLE ${pg.escapeIdentifier(role)} ${option}`);
-  });
-  return roles;
-}
-
 async function hasRow(client: pg.Client, query: string, ...values: string[]): Promise<boolean> {
   return (await client.query(query, values)).rows.length > 0;
 }
 
-function withSession<Result>(url: string, work: (client: pg.Client) => Promise<Result>): Promise<Result> {
+export function withSession<Result>(
+  url: string,
+  work: (client: pg.Client) => Promise<Result>,
+): Promise<Result> {
   return withClient({ ...connectionOptions(url), connectionTimeoutMillis: connectTimeoutMs }, work);
 }

@@ -333,11 +333,43 @@ write_replicator_password() {
     mv "$PGPASSFILE.new" "$PGPASSFILE"
 }
 
+# Keeps the services out of each database whose data has moved, by taking CONNECT from its owner, as
+# services/evolve/moved-databases.ts does. This function adds the databases that the Job of 0.10.0 has left, whose owners
+# only lack LOGIN, and those that an operator has opened, once the shop has left their stage again.
+close_moved_databases() {
+  local name comment='closed: its data has moved to a later stage' names
+  ask() { psql -X -Atq -v ON_ERROR_STOP=1 -v name="${name-}" -v comment="$comment" -v listed="$(tr -s '[:space:]' ' ' <"$databases")" \
+    -h "$scratch" -U postgres -d "$1"; }
+  local owned="(SELECT datname, rolcanlogin, datname = ANY (string_to_array(:'listed', ' ')) AS is_listed,
+      has_database_privilege(datdba, datname, 'CONNECT') AS is_open,
+      shobj_description(pg_database.oid, 'pg_database') IS NOT DISTINCT FROM :'comment' AS is_marked
+    FROM pg_database JOIN pg_roles ON pg_roles.oid = datdba AND rolname = datname
+    WHERE datallowconn AND NOT rolsuper) AS owned"
+  names=$(ask postgres <<<"SELECT datname FROM $owned WHERE NOT is_marked AND NOT (is_listed AND rolcanlogin)") || return 1
+  for name in $(grep -x '[a-z][a-z0-9_]*' <<<"$names"); do
+    ask "$name" <<'SQL' || return 1
+SELECT format('REVOKE CONNECT ON DATABASE %1$I FROM %1$I, PUBLIC; COMMENT ON DATABASE %1$I IS %2$L', :'name', :'comment')
+FROM pg_namespace WHERE nspname = 'evolve_fence' AND obj_description(oid, 'pg_namespace') = 'source' \gexec
+SQL
+  done
+  names=$(ask postgres <<SQL
+SELECT format('COMMENT ON DATABASE %I IS NULL', datname) FROM $owned WHERE is_marked AND is_listed AND is_open \gexec
+SELECT datname FROM $owned WHERE is_marked AND is_listed;
+SQL
+  ) || return 1
+  for name in $names; do
+    say "keeps the database $name closed, because its data has moved to a later stage. Upgrade to that stage again:" \
+      'see "After a rollback" in docs/reference/kubernetes.md'
+  done
+}
+
 # Succeeds if all roles exist. A busy machine may accept connections late.
 create_roles() {
   until pg_isready -q -h "$scratch"; do sleep 0.2; done
   until [ "$(psql -X -At -h "$scratch" -U postgres -d postgres -c 'SELECT pg_is_in_recovery()')" = f ]; do sleep 1; done
   local sql options='-c synchronous_commit=local -c default_transaction_read_only=off'
+  # First, because the statements below give each listed role LOGIN.
+  PGOPTIONS="$options -c statement_timeout=60s" close_moved_databases || return 1
   sql=$(role_statements)
   # Without a timeout, a statement that waits for a lock would also delay the next update of the roles.
   PGOPTIONS="$options -c statement_timeout=60s" \

@@ -136,7 +136,7 @@ metadata:
     {{- include "tristate.podLabels" $context | nindent 4 }}
   annotations:
     {{- /* The revision of server.sh. Another text restarts the servers, so change it only if they need the new script. */}}
-    tristate/script: {{ dig "metadata" "annotations" "tristate/script" "6f1c0b7e52d94a38" $kept }}
+    tristate/script: {{ dig "metadata" "annotations" "tristate/script" "b83e5d1a09c7f264" $kept }}
     {{- with include "tristate.podAnnotations" $context }}
     {{- . | nindent 4 }}
     {{- end }}

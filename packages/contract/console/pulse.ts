@@ -29,6 +29,8 @@ const workSchema = z.object({
   orders: countSchema,
   /** Sum of the durations of all requests. */
   durationMs: z.number(),
+  /** The part of `durationMs` that belongs to `orders`. Version 0.10.0 does not report it. */
+  orderDurationMs: z.number().optional(),
 });
 export type Work = z.infer<typeof workSchema>;
 

@@ -33,6 +33,7 @@ export class Traffic {
   private requestsMs = 0;
   private readonly latencies = noLatencies();
   private readonly work: Work = { requests: 0, failures: 0, orders: 0, durationMs: 0 };
+  private orderDurationMs = 0;
   private readonly calls = new Map<string, Tally>();
   private readonly servers = new Map<string, NodeState>();
   private readonly leases = new Map<string, LeaseState>();
@@ -87,6 +88,7 @@ export class Traffic {
     this.work.requests += 1;
     this.work.durationMs += durationMs;
     if (result === 'order') this.work.orders += 1;
+    if (result === 'order') this.orderDurationMs += durationMs;
     if (result === 'failure') this.work.failures += 1;
   }
 
@@ -119,7 +121,11 @@ export class Traffic {
       requestsMs: Math.round(this.requestsMs),
       latencies: { ...this.latencies, counts: [...this.latencies.counts] },
       incomingCalls: { ...workTally.calls },
-      work: { ...this.work, durationMs: Math.round(this.work.durationMs) },
+      work: {
+        ...this.work,
+        durationMs: Math.round(this.work.durationMs),
+        orderDurationMs: Math.round(this.orderDurationMs),
+      },
       calls: Object.fromEntries(this.calls),
       servers: Object.fromEntries(this.servers),
       ...(this.leases.size > 0 && { leases: Object.fromEntries(this.leases) }),

@@ -21,6 +21,8 @@ import { say } from './result-phrases.js';
 
 /** Beside a user's command, an outage of this length gets a warning, unless an expectation limits it. */
 const longOutageMs = 5_000;
+/** The limit of `run watch` without --max-outage. A failover of the database takes less than half of it. */
+const defaultMaxOutageMs = 10_000;
 
 interface Finding extends Pick<ExpectationReport, 'verdict' | 'reason'> {
   readonly observed: Text;
@@ -30,9 +32,11 @@ interface Finding extends Pick<ExpectationReport, 'verdict' | 'reason'> {
 
 /** Compares the variants, and checks the expectations. */
 export function judge(
-  { figures, expectations, source }: Experiment,
+  experiment: Experiment,
   variants: readonly VariantReport[],
 ): Pick<ExperimentReport, 'figures' | 'expectations' | 'longOutageMs' | 'verdict'> {
+  const { figures, source } = experiment;
+  const expectations = [...experiment.expectations, ...listExceededDefaults(experiment, variants)];
   const trialsOf = (name: string): readonly TrialReport[] =>
     variants.find((one) => one.name === name)?.trials ?? [];
   const ofFile = expectations.flatMap((expectation) =>
@@ -70,6 +74,29 @@ export function judge(
     ...findLongOutage({ figures, expectations }, trials),
     verdict: has('fails') ? 'fails' : isOpen ? 'undecided' : 'holds',
   };
+}
+
+/**
+ * Returns an expectation for each outage beyond the default limit, if a file with `command: required` has no limit of its
+ * own. A shorter outage gets none, because a measurement that is only a lower bound would leave every limit undecided.
+ */
+function listExceededDefaults(
+  { needsCommand, figures, expectations }: Experiment,
+  [variant]: readonly VariantReport[],
+): Expectation[] {
+  const hasOwnLimit = expectations.some((one) => 'figure' in one && one.figure.figure === 'outage');
+  if (!needsCommand || hasOwnLimit || variant === undefined) return [];
+  const measured = variant.trials[0]?.figures ?? {};
+  return figures
+    .filter((one) => one.figure === 'outage' && (measured[keyOf(one)] ?? 0) > defaultMaxOutageMs)
+    .map((figure) => ({
+      kind: 'bounds',
+      figure,
+      min: undefined,
+      max: defaultMaxOutageMs,
+      path: [],
+      variants: [variant.name],
+    }));
 }
 
 function findLongOutage(

@@ -31,6 +31,10 @@ export const say = phrases(
     on: (route: string) => ` on ${route}`,
     incident: (what: string, from: string, on: string) => `“${what}”${from}${on}`,
     withNewVersion: (incident: string) => `${incident} with a new version`,
+    slowVersion: (version: string, ms: number, formerMs: number) =>
+      `${version} needs ${ms} ms for a request, and the former version ${formerMs} ms`,
+    slowShop: (ms: number, formerMs: number) =>
+      `even fast requests take ${ms} ms, against ${formerMs} ms before the command`,
     lateFailures: (count: number, time: string) => `${count} failures more than ${time} after the command`,
     suchAs: (observed: string, incident: string) => `${observed}, such as ${incident}`,
     asBefore: (observed: string) => `${observed}, as before the command`,
@@ -96,6 +100,9 @@ export const say = phrases(
     on: (route) => `在 ${route} 上`,
     incident: (what, from, on) => `${from}${on}出现“${what}”`,
     withNewVersion: (incident) => `使用新版本时${incident}`,
+    slowVersion: (version, ms, formerMs) =>
+      `${version} 处理一个请求需要 ${ms} ms，而原版本只需 ${formerMs} ms`,
+    slowShop: (ms, formerMs) => `即使较快的请求也需要 ${ms} ms，而命令之前为 ${formerMs} ms`,
     lateFailures: (count, time) => `命令结束 ${time} 之后仍有 ${count} 次失败`,
     suchAs: (observed, incident) => `${observed}，例如 ${incident}`,
     asBefore: (observed) => `${observed}，与命令之前一样`,

@@ -69,7 +69,7 @@ that shop, and "shop:" in the file is a precondition. docs/guide/experiments.md 
 
 A command after -- runs once under the load, without a shell, on your running shop. The load then continues until the
 shop serves, and every new version has handled enough orders and answered each of its routes, for at most 3 minutes
-(10 for a slow canary). An outage that ends fails the run only with --max-outage or --max-failed.
+(10 for a slow canary). An outage of more than 10 s fails the run, and so does a severely slower new version.
 
 Exit code 0: the expectations hold. 1: one does not. 2: the file is invalid, the command failed, or the run is
 undecided. Lost orders and broken invariants give 1 even if the command failed.
@@ -95,7 +95,7 @@ export function addRun(program: Command): void {
     .option('--check', 'check the file, and run nothing')
     .option(
       '--max-outage <duration>',
-      'fail if no request, or no order, succeeds for longer, such as 2s',
+      'fail if no request, or no order, succeeds for longer, such as 2s (watch: 10s)',
       readMaxOutage,
     )
     .option(

@@ -28,16 +28,19 @@ test('expects no lost order and the invariants, unless the file has its own expe
 });
 
 test.each([
-  [{}, 'holds', 12_000],
-  [{ maxOutageMs: 15_000 }, 'holds', undefined],
-  [{ maxOutageMs: 2_000 }, 'fails', undefined],
-  [{ maxFailedPercent: 5 }, 'holds', 12_000],
-  [{ maxFailedPercent: 0.5 }, 'fails', 12_000],
+  [{}, 3_000, 'holds', undefined],
+  [{}, 8_000, 'holds', 8_000],
+  [{}, 12_000, 'fails', undefined],
+  [{ maxOutageMs: 15_000 }, 12_000, 'holds', undefined],
+  [{ maxOutageMs: 2_000 }, 8_000, 'fails', undefined],
+  [{ maxFailedPercent: 5 }, 8_000, 'holds', 8_000],
+  [{ maxFailedPercent: 5 }, 12_000, 'fails', undefined],
+  [{ maxFailedPercent: 0.5 }, 8_000, 'fails', 8_000],
 ])(
-  'watch with the limits %j and 12 s without an order %s, and warns of %s ms',
-  (limits, verdict, longOutageMs) => {
+  'watch with the limits %j and %i ms without an order %s, and warns of %s ms',
+  (limits, outageMs, verdict, longOutageMs) => {
     const experiment = withLimits(withCommand(readExperiment(openShipped('watch'))), limits);
-    const figures = { outage: 100, 'outage (order)': 12_000, 'failure-rate': 4, 'lost-orders': 0 };
+    const figures = { outage: 100, 'outage (order)': outageMs, 'failure-rate': 4, 'lost-orders': 0 };
     const trials = [newTrialForTest(figures, { command: { line: 'true', exitCode: 0, signal: null } })];
     const report = judge(experiment, [{ name: 'default', stage: 10, trials }]);
     expect([report.verdict, report.longOutageMs]).toEqual([verdict, longOutageMs]);

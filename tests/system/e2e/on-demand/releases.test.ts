@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { violatingGids } from '#client/repair-all.js';
 import { atomicProtocols, richAccounts } from '../../../support/customer/plan.js';
 import { TestCustomer } from '../../../support/customer/test-customer.js';
-import { patient, tristate, useShop, type TestShop } from '../shop.js';
+import { cliPath, patient, tristate, useShop, type TestShop } from '../shop.js';
 import { Customer, plentifulProducts } from '../shop-client.js';
 
 const shipped = (name: string) => ['-f', `examples/releases/${name}.yaml`];
@@ -98,6 +98,14 @@ describe.each([
     await run('release', 'start', '--set', 'services.account.canary.program=examples/releases/slow');
     expect(await releases('account')).toEqual({ ...stable, 'account-canary-1': 'slow' });
     await run('release', 'rollback');
+  });
+
+  it('fails `run watch` without any option if it is the shipped slow release', async () => {
+    const state = ['--state', shop().stateFolder];
+    const start = [process.execPath, cliPath, 'release', 'start', ...shipped('slow'), ...state];
+    const { exitCode, stdout } = await tristate(['run', 'watch', ...state, '--', ...start]);
+    await run('release', 'rollback');
+    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/slow.* needs \d+ ms/)]);
   });
 
   it.each(['canary.program', 'program'])('is removed again if its %s crashes at the start', async (key) => {

@@ -86,6 +86,7 @@ it('ends the command and its children at Ctrl-C, even if they ignore SIGTERM', a
 it('finds the orders again after the shop was stopped and started', async () => {
   const { exitCode, trial } = await watch(
     `${tristateLine('down', '--state', shop().stateFolder)} && ${tristateLine(...shop().upArguments)}`,
+    ['--state', shop().stateFolder, '--max-outage', '2m'],
   );
   expect(trial.figures['failed-requests']).toBeGreaterThan(0);
   expect(trial.figures['lost-orders']).toBe(0);

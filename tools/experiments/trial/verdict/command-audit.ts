@@ -131,6 +131,7 @@ export class CommandAudit {
       }
       if (ruling.isFinal) break;
       shoppers.lacking = ruling.lacking;
+      shoppers.isResting = ruling.isShopSlow;
       // The shoppers wait until the shop sells, so that they do not prolong an outage.
       if (hasSoldSince(load.measured, command.toMs)) {
         const { running } = this.versions;

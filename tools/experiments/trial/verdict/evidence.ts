@@ -1,5 +1,6 @@
 /** The observations of the probation after a user's command. All times use the clock of the load. */
 import type { Difference } from '#contract/console/experiment.js';
+import type { Work } from '#contract/console/pulse.js';
 import type { Cause, Ending } from '#contract/errors/outcome.js';
 import type { Observation } from '../../figures/observation.js';
 
@@ -42,6 +43,8 @@ export interface Attempt extends Ending {
 
 export type Incident = Attempt & { readonly trouble: Trouble };
 
+export type Reading = Readonly<Work> & { readonly atMs: number };
+
 /** One version of one service. */
 export interface Version {
   readonly service: string;
@@ -54,8 +57,8 @@ export interface Version {
   readonly routes: readonly string[];
   /** True if the version needs orders to pass: it is a canary, or its service takes part in orders. */
   readonly needsOrders: boolean;
-  /** Its total of orders at each reading. Undefined for an instance that has never responded. */
-  readonly orderCounts: readonly { readonly atMs: number; readonly orders: number }[] | undefined;
+  /** Its totals of orders and other work at each reading. Undefined for an instance that has never responded. */
+  readonly orderCounts: readonly Reading[] | undefined;
 }
 
 export interface Evidence {

@@ -12,8 +12,12 @@ const timeout = { outcome: 'timeout', status: undefined, loss: 'timeout' };
 const logIn = { route: 'POST /api/tokens', name: 'the right password', isCostly: true };
 const ownAccount = { route: 'GET /api/accounts/{id}', name: 'the own account', isCostly: false };
 
-function instance(name, orders, { failures = 0, ...more } = {}) {
-  const work = { requests: orders, orders: Math.floor(orders), failures, durationMs: 2 * orders };
+function instance(
+  name,
+  orders,
+  { failures = 0, durationMs = 2 * orders, orderDurationMs = durationMs, ...more } = {},
+) {
+  const work = { requests: orders, orders: Math.floor(orders), failures, durationMs, orderDurationMs };
   return { name, service: 'account', pulse: { version: '1', startedAtMs: 0, work, ...more } };
 }
 const canary = (orders, more) => instance('account-canary-1', orders, { canaryPercent: 10, ...more });
@@ -28,6 +32,7 @@ function simulate({
   answerAt = () => ({}),
   stableStartMs = 0,
   stableRate = 10,
+  stableMs = 2,
   readMs = 5,
   orderMs = 0,
   purchaseRate = 50,
@@ -48,7 +53,10 @@ function simulate({
     );
     if (second < 0) continue;
     const processes = [
-      instance('account-1', stableRate * second, { startedAtMs: stableStartMs }),
+      instance('account-1', stableRate * second, {
+        startedAtMs: stableStartMs,
+        durationMs: stableMs * stableRate * second,
+      }),
       canaryAt(second),
     ].flat();
     work.add(processes, nowMs);
@@ -256,4 +264,28 @@ test('adds up the work of each version across restarts, and finds the versions o
     { version: '1', orders: 15, failures: 0, meanLatencyMs: 2, damagedOrders: 0 },
     { version: '1 (canary, 10 %)', orders: 3, failures: 1, damagedOrders: 1 },
   ]);
+});
+
+/** A canary with 5 requests a second, which take `slowMs` until the second `until`, and 2 ms afterwards. */
+const slowCanary =
+  (slowMs, until = Infinity) =>
+  (at) =>
+    canary(5 * at, { durationMs: 5 * (slowMs * Math.min(at, until) + 2 * Math.max(0, at - until)) });
+
+test.each([
+  ['half a second slower', 'fails, holds at 20', { canaryAt: slowCanary(500) }],
+  [
+    'slow only in orders, which its mean hides',
+    'fails, holds at 20',
+    { canaryAt: (at) => canary(5 * at, { orderDurationMs: 2_500 * at }) },
+  ],
+  ['ten times slower, but still fast', 'holds, holds at 20', { canaryAt: slowCanary(20) }],
+  ['slow while it warms up', 'holds, holds at 20', { canaryAt: slowCanary(500, 12) }],
+  [
+    'slow on a machine that slows both versions',
+    'holds, holds at 20',
+    { canaryAt: slowCanary(900), stableMs: 400 },
+  ],
+])('a canary that is %s: %s', (_name, expected, shop) => {
+  expect(run(shop)).toBe(expected);
 });

@@ -14,6 +14,7 @@ import {
   type Incident,
   type Version,
 } from './evidence.js';
+import { findSlowdown, type Slowdown } from './slowdown.js';
 import { textsOfCheck, type Words } from '../../phrases.js';
 import { say } from '../../result-phrases.js';
 
@@ -24,6 +25,8 @@ export interface Ruling {
   /** The checks that need more right answers. */
   readonly lacking: readonly Check[];
   readonly leftOut: readonly LeftOut[];
+  /** True if the customers wait much longer than before the command. The test shoppers may be the reason. */
+  readonly isShopSlow: boolean;
 }
 
 export interface Finding extends Pick<CommandCheck, 'verdict'> {
@@ -92,6 +95,8 @@ export function judgeProbation(evidence: Evidence): Ruling {
   let routes = judgeRoutes(evidence, gaps, hang);
   if (defect?.route !== undefined) routes = fails(describe(defect));
   else if (defect !== undefined) serving = fails(say.withNewVersion(describe(defect)));
+  const slowdown = findSlowdown(evidence);
+  if (slowdown !== undefined && serving.verdict !== 'fails') serving = judgeSlowdown(slowdown);
   const checks: CommandCheck[] = [toCheck('serving', serving), toCheck('routes', routes)];
   if (load.plan.kinds.some(({ name }) => name === 'order')) {
     const orders = judgeOrders(evidence, after.at(-1)?.doneMs ?? command.toMs, wantsMore);
@@ -99,7 +104,8 @@ export function judgeProbation(evidence: Evidence): Ruling {
   }
   // A canary that the command has removed can still serve for some seconds.
   const isCondemned =
-    (defect ?? hang) !== undefined && (versions.some(({ isNew }) => isNew) || elapsedMs >= settleMs);
+    ((defect ?? hang) !== undefined || slowdown?.isLasting === true) &&
+    (versions.some(({ isNew }) => isNew) || elapsedMs >= settleMs);
   const isWrong = differences.length > 0 && elapsedMs > minCalmMs;
   const hasPassed = checks.every(({ verdict }) => verdict === 'holds');
   return {
@@ -107,6 +113,7 @@ export function judgeProbation(evidence: Evidence): Ruling {
     isFinal: hasPassed || isCondemned || isWrong || keepsFailing || nowMs >= findEndMs(evidence),
     lacking: gaps.map(({ check }) => check),
     leftOut: listLeftOut(evidence, gaps),
+    isShopSlow: slowdown !== undefined && slowdown.version === undefined,
   };
 }
 
@@ -140,6 +147,13 @@ function describe(incident: Incident): Words {
   const what = isEnding ? describeFailure(incident) : trouble.replace('-', ' ');
   const from = version === undefined ? '' : say.from(nameOf(version));
   return say.incident(what, from, route === undefined ? '' : say.on(check ? describeCheck(check) : route));
+}
+
+function judgeSlowdown({ version, ms, formerMs, isLasting }: Slowdown): Finding {
+  const [now, former] = [Math.round(ms), Math.round(formerMs)];
+  const observed =
+    version === undefined ? say.slowShop(now, former) : say.slowVersion(nameOf(version), now, former);
+  return isLasting ? fails(observed) : undecided(observed);
 }
 
 function judgeLastingFailures(late: readonly Incident[], isFresh: (incident: Incident) => boolean): Finding {

@@ -78,6 +78,8 @@ export class TestShoppers {
   /** The number of orders of their rounds that the shoppers have placed and checked. */
   purchases = 0;
   lacking: readonly Check[] = routeChecks;
+  /** True while the verdict must see the latency of the shop without the shoppers' own load. */
+  isResting = false;
   private readonly stopping = new AbortController();
   private readonly pairs: Promise<void>[] = [];
   private readonly visits: Visit[] = [];
@@ -174,6 +176,7 @@ export class TestShoppers {
   /** Runs one step, unless the shoppers have been stopped. In a strained shop, it pauses first. */
   private async take(visit: Visit, check: Check | undefined, step: () => Promise<unknown>): Promise<unknown> {
     const { isStrained, stopped } = visit.around;
+    while (this.isResting && !stopped.aborted) await delay(strainPauseMs);
     // Most checks are one cheap request, so they need no pause.
     if (!stopped.aborted && isStrained() && (check?.isCostly ?? true)) await delay(strainPauseMs);
     if (stopped.aborted) return undefined;

@@ -5,14 +5,14 @@ import type { Pulse, Work } from '#contract/console/pulse.js';
 import type { ProcessPulse } from '#contract/control/process-openapi.js';
 import { builtInDeclarations } from '#contract/declarations.js';
 import { isApplication } from '#contract/service-names.js';
-import { isCandidate, nameOf, type Incident, type Version } from './evidence.js';
+import { isCandidate, nameOf, type Incident, type Reading, type Version } from './evidence.js';
 
 /** A version, with the work that its instances have done since the first reading. */
 interface TrackedVersion extends Version {
   isNew: boolean;
   needsOrders: boolean;
   hasRestarted: boolean;
-  readonly orderCounts: { atMs: number; orders: number }[] | undefined;
+  readonly orderCounts: Reading[] | undefined;
   readonly work: Work | undefined;
 }
 
@@ -62,7 +62,7 @@ export class VersionWork {
     for (const version of this.running) {
       const { work, service } = version;
       version.isNew ||= isReplaced && isApplication(service);
-      version.orderCounts?.push({ atMs, orders: work?.orders ?? 0 });
+      if (work !== undefined) version.orderCounts?.push({ atMs, ...work });
       version.needsOrders ||=
         isApplication(service) &&
         this.known.some((one) => one.service === service && (one.work?.orders ?? 0) > 0);
@@ -90,6 +90,9 @@ export class VersionWork {
       this.incidents.push({ ...span, trouble: 'hidden-error' });
     for (const key of ['requests', 'failures', 'orders', 'durationMs'] as const)
       version.work[key] += pulse.work[key] - (counted?.[key] ?? 0);
+    if (pulse.work.orderDurationMs === undefined) return;
+    const addedMs = pulse.work.orderDurationMs - (counted?.orderDurationMs ?? 0);
+    version.work.orderDurationMs = (version.work.orderDurationMs ?? 0) + addedMs;
   }
 
   /** Returns the latest version of an instance, by its own name. The topology of a cluster can have another name for it. */
@@ -134,7 +137,7 @@ export class VersionWork {
       .sort((one, other) => one.service.localeCompare(other.service))
       .flatMap((one) => {
         if (one.work === undefined) return [];
-        const { durationMs, ...counts } = one.work;
+        const { durationMs, orderDurationMs: _ofOrders, ...counts } = one.work;
         const meanLatencyMs = counts.requests === 0 ? null : durationMs / counts.requests;
         const damagedOrders = involved.filter((versions) => versions.has(one)).length;
         return { service: one.service, version: one.version, ...counts, meanLatencyMs, damagedOrders };

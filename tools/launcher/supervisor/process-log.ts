@@ -2,7 +2,7 @@ import { openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { devNull } from 'node:os';
 
 const tailLines = 15;
-const rotateAtBytes = 16 * 1024 * 1024;
+export const rotateAtBytes = 16 * 1024 * 1024;
 
 /**
  * Opens a log for appending. A long log is renamed first, and one old log is kept. If the log cannot be written, the

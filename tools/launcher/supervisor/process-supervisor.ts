@@ -8,6 +8,7 @@ import { waitFor } from '#client/wait-for.js';
 import { Background } from '../system/background.js';
 import { isUnderDev, programUnderDev } from '../system/under-dev.js';
 import { killGroup, killTree } from '../system/freeze-tree.js';
+import { keepLogsShort } from './log-trimmer.js';
 import { logOffset, openLog } from './process-log.js';
 import type { ProcessPlan, StartReason } from './process-plan.js';
 import { findProcess } from '../system/process-table.js';
@@ -18,7 +19,8 @@ import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.j
 
 export type { ProcessPlan, StartReason };
 
-interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath' | 'logOffset'> {
+interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath'> {
+  logOffset: number;
   plan: ProcessPlan;
   /** Aborted once the process is asked to stop. The process is never started again after that. */
   readonly stopping: AbortController;
@@ -74,12 +76,17 @@ export interface SupervisorEvents {
 export class ProcessSupervisor {
   private readonly supervised = new Map<string, Supervised>();
   private readonly background = new Background();
+  private readonly stopTrimming: () => void;
   private closed = false;
 
   constructor(
     private readonly logsFolder: string,
     private readonly events: SupervisorEvents,
-  ) {}
+  ) {
+    this.stopTrimming = keepLogsShort(logsFolder, (path) => {
+      for (const entry of this.supervised.values()) if (entry.logPath === path) entry.logOffset = 0;
+    });
+  }
 
   /** Starts the processes in parallel. Resolves when all are ready, and throws when one has failed. */
   async start(plans: readonly ProcessPlan[], report: (text: string) => void = () => {}): Promise<void> {
@@ -114,6 +121,7 @@ export class ProcessSupervisor {
   /** Prevents further starts. */
   close(): void {
     this.closed = true;
+    this.stopTrimming();
   }
 
   running(): RunningProcess[] {

@@ -32,6 +32,7 @@ import { PricesController } from './api/prices.controller.js';
 import { ProductsController } from './api/products.controller.js';
 import { fillCatalogue } from './domain/fill-catalogue.js';
 import type { Product } from './domain/products.js';
+import { completeCatalogue } from './adapters/complete-catalogue.js';
 import { InventoryAudit } from './adapters/inventory-audit.js';
 import { newProductCache } from './adapters/product-cache.js';
 import { ProductSource } from './adapters/product-source.js';
@@ -82,10 +83,9 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
     await this.cacheStore?.requireSupported();
     await this.cache?.check();
-    // An instance must also start while its database is read-only, as during a step of `evolve`.
-    await fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0).catch((err: unknown) =>
-      this.logger.warn({ err }, 'the catalogue could not be filled; the next start tries again'),
-    );
+    const fill = (): Promise<void> =>
+      fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0);
+    await completeCatalogue(fill, this.databases.inventory.database, this.logger);
     // Do not await the indexes. A prepared transaction may lock the table until this instance has started and resolved
     // that transaction, so waiting here could block the start.
     createSearchIndexes(this.databases.inventory.database, this.logger).catch((err: unknown) =>

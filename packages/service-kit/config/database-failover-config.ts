@@ -4,6 +4,8 @@ import type { DatabaseMember } from '#database/config.js';
 export interface DatabaseFailoverConfig {
   /** File with the epoch and its primary, which the database failover writes. */
   readonly recordPath: string;
+  /** The launcher's `evolve.json`. While it has a run, only the launcher may change a mode. */
+  readonly evolveRecordPath?: string | undefined;
   /**
    * Addresses at which replicas reach each member as the primary; empty if they are the members' own
    * addresses.

@@ -201,6 +201,7 @@ const environmentSchema = z.object({
   TRISTATE_NODE_PATIENCE: z.coerce.number().min(1).max(10).default(1),
   TRISTATE_REPLICATION_MEMBERS: members.default([]),
   TRISTATE_CLUSTER_RECORD: z.string().min(1).optional(),
+  TRISTATE_EVOLVE_RECORD: z.string().min(1).optional(),
   TRISTATE_CONSISTENCY_DEFAULT: z.enum(consistencyLevels).default('read-your-writes'),
   TRISTATE_CONSISTENCY_READ_YOUR_WRITES: z.enum(readYourWritesStrategies).default('token'),
   TRISTATE_CONSISTENCY_WINDOW_MS: z.coerce.number().int().min(1).max(60_000).default(2_000),
@@ -362,6 +363,7 @@ function databaseFailoverConfig(env: z.infer<typeof environmentSchema>): Databas
   if (env.TRISTATE_CLUSTER_RECORD === undefined) return undefined;
   return {
     recordPath: env.TRISTATE_CLUSTER_RECORD,
+    evolveRecordPath: env.TRISTATE_EVOLVE_RECORD,
     replicationMembers: env.TRISTATE_REPLICATION_MEMBERS,
     synchronous: env.TRISTATE_DATABASE_SYNCHRONOUS,
     failover: env.TRISTATE_DATABASE_FAILOVER,

@@ -79,6 +79,8 @@ const { objects, values, plan } = theDefault;
 
 /** Of no pod or container, or of no local process. The image itself sets the path and the options of glibc. */
 const localOnly = [
+  // Only the launcher changes the modes during `evolve`.
+  'TRISTATE_EVOLVE_RECORD',
   'PATH',
   'HOME',
   'GLIBC_TUNABLES',

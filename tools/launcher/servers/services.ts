@@ -12,7 +12,7 @@ import { splitCanaries } from '#protocols/balancing/target.js';
 import type { PlannedCluster, PlannedService } from '../plan/plan.js';
 import { memberAddresses, serviceDatabaseEnvironment } from '../postgres/database-environment.js';
 import { answersOk } from '../system/readiness.js';
-import type { StateFolder } from '../state/state-folder.js';
+import { dataFolderOf, type StateFolder } from '../state/state-folder.js';
 import type { ProcessPlan } from '../supervisor/process-supervisor.js';
 import type { ServiceName, Values } from '../plan/topology.js';
 import { declarationsOf, fileOfProgram } from '../plan/values/declared-services.js';
@@ -213,6 +213,7 @@ function balancingSettings({ balancing }: Values): Record<string, string> {
 function databaseFailoverSettings({ state, values, clusters }: ServicesContext): Record<string, string> {
   return {
     TRISTATE_CLUSTER_RECORD: state.clusterRecordPath,
+    TRISTATE_EVOLVE_RECORD: join(dataFolderOf(state), 'evolve.json'),
     TRISTATE_REPLICATION_MEMBERS: memberAddresses(
       clusters.flatMap(({ members }) => members),
       ({ port, proxyPorts }) => proxyPorts?.replication ?? port,

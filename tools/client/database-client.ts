@@ -28,11 +28,17 @@ export class DatabaseClient {
   constructor(
     private readonly admin: AdminCalls,
     private readonly cluster?: string,
+    private readonly by?: 'launcher',
   ) {}
 
   /** A client for one cluster of several. */
   of(cluster: string | undefined): DatabaseClient {
-    return new DatabaseClient(this.admin, cluster);
+    return new DatabaseClient(this.admin, cluster, this.by);
+  }
+
+  /** A client for the launcher, which alone may change a mode during a run of `evolve`. */
+  asLauncher(): DatabaseClient {
+    return new DatabaseClient(this.admin, this.cluster, 'launcher');
   }
 
   /** @throws Failure where one server stands alone */
@@ -91,7 +97,7 @@ export class DatabaseClient {
   }
 
   async setMode(mode: Cluster['mode']): Promise<void> {
-    const call = { method: 'PUT', path: `/control/database/mode${this.query}`, body: { mode } } as const;
+    const call = { method: 'PUT', path: `/control/database/mode${this.modeQuery}`, body: { mode } } as const;
     await this.withReplicas(
       this.admin.request(call, z.unknown(), `The failover mode ${mode} could not be set`),
     );
@@ -99,7 +105,7 @@ export class DatabaseClient {
 
   /** Resolves when the mode is in force. */
   async setSynchronous(synchronous: SynchronousMode): Promise<void> {
-    const path = `/control/database/synchronous${this.query}`;
+    const path = `/control/database/synchronous${this.modeQuery}`;
     const call = { method: 'PUT', path, body: { synchronous }, timeoutMs: synchronousTimeoutMs } as const;
     await this.withReplicas(
       this.admin.request(call, z.unknown(), `The synchronous mode ${synchronous} could not be set`),
@@ -137,6 +143,10 @@ export class DatabaseClient {
       const clusters = await this.pollAll();
       throw clusters?.length === 0 ? new Failure(singleServer, { code: error.code }) : error;
     }
+  }
+
+  private get modeQuery(): string {
+    return this.by === undefined ? this.query : `${this.query}${this.query === '' ? '?' : '&'}by=${this.by}`;
   }
 
   private get query(): string {

@@ -14,7 +14,7 @@ import type { SettingsByCluster } from './stage-state.js';
 export function failoverOf(shop: ShopParts, { plan }: PlannedStage): ControlClient['database'] | undefined {
   const instance = plan.services.find(({ service }) => service === 'database-failover');
   const client = instance && new FrontDoorClient(`http://127.0.0.1:${instance.httpPort}`);
-  return client && new ControlClient(client, shop.adminToken).database;
+  return client && new ControlClient(client, shop.adminToken).database.asLauncher();
 }
 
 /**

@@ -72,13 +72,13 @@ async function ofDatabase({ database }: ControlClient, { postgres }: Values): Pr
       path: 'postgres.failover',
       running: running('mode'),
       initial: 'hot',
-      apply: () => database.setMode(postgres.failover),
+      apply: () => database.asLauncher().setMode(postgres.failover),
     },
     {
       path: 'postgres.synchronous',
       running: running('synchronous'),
       initial: 'flush',
-      apply: () => database.setSynchronous(postgres.synchronous),
+      apply: () => database.asLauncher().setSynchronous(postgres.synchronous),
     },
   ];
 }

@@ -97,7 +97,7 @@ export const databasePaths: PathItems = {
       parameters: [oneOrAllClusters],
       body: modeSchema,
       answers: { 200: { description: 'Remembered', schema: modeSchema } },
-      problems: [...admin, 'validation-failed', 'unknown-member'],
+      problems: [...admin, 'validation-failed', 'unknown-member', 'evolve-running'],
     },
   },
   '/control/database/synchronous': {
@@ -107,7 +107,7 @@ export const databasePaths: PathItems = {
       parameters: [oneOrAllClusters],
       body: synchronousSchema,
       answers: { 200: { description: 'In force', schema: synchronousSchema } },
-      problems: [...admin, 'validation-failed', 'unknown-member', 'upstream-unavailable'],
+      problems: [...admin, 'validation-failed', 'unknown-member', 'evolve-running', 'upstream-unavailable'],
     },
   },
   '/control/database/lags': {

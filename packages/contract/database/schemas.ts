@@ -15,6 +15,9 @@ export const clusterQuerySchema = z.object({
     .optional(),
 });
 
+/** The launcher adds `by=launcher`, because only it may change a mode during a run of `evolve`. */
+export const modeQuerySchema = clusterQuerySchema.extend({ by: z.literal('launcher').optional() });
+
 export const maxLagMs = 600_000;
 
 export const newFailoverSchema = z.strictObject({

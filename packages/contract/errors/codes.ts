@@ -169,6 +169,11 @@ export const errorCodes = {
     grpc: 'FAILED_PRECONDITION',
     title: 'No replica can be promoted without losing acknowledged writes',
   },
+  'evolve-running': {
+    http: 409,
+    grpc: 'FAILED_PRECONDITION',
+    title: 'A run of evolve has not ended, and would undo this change',
+  },
   'body-too-large': { http: 413, grpc: 'RESOURCE_EXHAUSTED', title: 'The body is larger than 64 KiB' },
   'unsupported-media-type': {
     http: 415,

@@ -16,6 +16,7 @@ import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
+import { refuseDuringEvolve } from '../adapters/evolve-run.js';
 import type { ClusterView } from '../domain/describe-cluster.js';
 import type { ReplicaLag } from '../domain/replica-lags.js';
 import type { WatchedCluster } from '../new-database-failover.js';
@@ -23,6 +24,7 @@ import { WatchedClusters } from '../watched-clusters.js';
 import { ActiveInstance } from './active-instance.js';
 import {
   clusterQuerySchema,
+  modeQuerySchema,
   modeSchema,
   newFailoverSchema,
   newLagSchema,
@@ -31,6 +33,7 @@ import {
 } from '#contract/database/schemas.js';
 
 type ClusterQuery = z.infer<typeof clusterQuerySchema>;
+type ModeQuery = z.infer<typeof modeQuerySchema>;
 type ShownCluster = ClusterView & { readonly name: string; readonly failover: string };
 
 /** State of each primary and its replicas, and commands to change it. */
@@ -75,19 +78,19 @@ export class DatabaseController {
   @Put('mode')
   async setMode(
     @Body({ schema: modeSchema }) body: z.infer<typeof modeSchema>,
-    @Query({ schema: clusterQuerySchema }) { cluster }: ClusterQuery,
+    @Query({ schema: modeQuerySchema }) query: ModeQuery,
   ): Promise<z.infer<typeof modeSchema>> {
-    await Promise.all(this.clusters.oneOrAll(cluster).map(({ operator }) => operator.setMode(body.mode)));
+    await Promise.all(this.changeable(query).map(({ operator }) => operator.setMode(body.mode)));
     return body;
   }
 
   @Put('synchronous')
   async setSynchronous(
     @Body({ schema: synchronousSchema }) body: z.infer<typeof synchronousSchema>,
-    @Query({ schema: clusterQuerySchema }) { cluster }: ClusterQuery,
+    @Query({ schema: modeQuerySchema }) query: ModeQuery,
   ): Promise<z.infer<typeof synchronousSchema>> {
     await Promise.all(
-      this.clusters.oneOrAll(cluster).map(({ operator }) => operator.setSynchronous(body.synchronous)),
+      this.changeable(query).map(({ operator }) => operator.setSynchronous(body.synchronous)),
     );
     return body;
   }
@@ -110,6 +113,12 @@ export class DatabaseController {
   async removeLag(@Param('id') id: string): Promise<void> {
     if ((await this.endLags(id)) === 0)
       throw new Problem('unknown-fault', 'The lag does not exist, or has ended');
+  }
+
+  /** Every change of a mode passes here: from the command line, the console, a lab or a client of the API. */
+  private changeable({ cluster, by }: ModeQuery): readonly WatchedCluster[] {
+    if (by !== 'launcher') refuseDuringEvolve(this.config.databaseFailover?.evolveRecordPath);
+    return this.clusters.oneOrAll(cluster);
   }
 
   private describe({ name, operator }: WatchedCluster): ShownCluster {

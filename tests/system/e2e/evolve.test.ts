@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
+import { ControlClient } from '#client/control-client.js';
+import { FrontDoorClient } from '#client/front-door-client.js';
 import { smokeTestAccounts } from '#database/evolve/smoke-test-orders.js';
 import { bypassWriteBlock } from '#database/evolve/write-block.js';
 import { correctBooks, useEvolvingShop } from './evolving-shop.js';
@@ -75,6 +77,9 @@ it('splits the database while customers order, refuses a second command, and out
     (await evolving.sql('postgres', `SELECT FROM pg_database WHERE datname = 'shop_account'`))[0];
   await waitUntil('the first phase', 120_000, hasTarget);
   expect((await evolving.evolve('--to', '8')).error).toContain('Another `evolve` to stage 8 runs');
+  const { database } = new ControlClient(new FrontDoorClient(evolving.shop.url), evolving.shop.adminToken);
+  await expect(database.setMode('hot')).rejects.toMatchObject({ code: 'evolve-running' });
+  await expect(database.setSynchronous('none')).rejects.toMatchObject({ code: 'evolve-running' });
   first.kill('SIGKILL');
   await killed;
 

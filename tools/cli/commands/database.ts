@@ -2,14 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Argument, Option, type Command } from 'commander';
 
 import { failoverModes, synchronousModes } from '#contract/choices.js';
-import { Failure } from '#client/failure.js';
 import { plainName } from '#input/names.js';
 import { clustersTable } from '../reports/cluster-table.js';
 import type { Cluster, DatabaseClient, SynchronousMode } from '#client/database-client.js';
 import { findShop } from '../find-shop.js';
 import { addShopOptions, allOptions, printJson, type ShopOptions } from '../options.js';
 import { addFailover } from './database-failover.js';
-import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { stateArgument } from '#launcher/state/state-folder.js';
 
 const watchMs = 500;
@@ -44,7 +42,7 @@ export function addDatabase(program: Command): void {
       .addOption(clusterOption('default: all')),
   ).action(async (mode: Cluster['mode'], _: unknown, command: Command) => {
     const options = allOptions<DatabaseOptions>(command);
-    await (await findChangeable(options)).setMode(mode);
+    await (await findDatabase(options)).setMode(mode);
     if (options.json) printJson({ mode });
     else process.stdout.write(`Failover${ofCluster(options)} is now ${mode}.\n`);
   });
@@ -62,20 +60,14 @@ export function addDatabase(program: Command): void {
       .addOption(clusterOption('default: all')),
   ).action(async (synchronous: SynchronousMode, _: unknown, command: Command) => {
     const options = allOptions<DatabaseOptions>(command);
-    await (await findChangeable(options)).setSynchronous(synchronous);
+    await (await findDatabase(options)).setSynchronous(synchronous);
     if (options.json) printJson({ synchronous });
     else process.stdout.write(`Writes${ofCluster(options)} now wait for ${waitsFor(synchronous)}.\n`);
   });
 }
 
-/** However a run of `evolve` ends, it gives each cluster the modes that it has recorded at its start. */
-async function findChangeable(options: DatabaseOptions): Promise<DatabaseClient> {
-  const { control, launched } = await findShop(options);
-  if (launched !== undefined && readEvolveRecord(launched.state).run !== undefined)
-    throw new Failure(
-      '`evolve` has not ended, and would undo this change. Try again after its end. If it was interrupted, first start the shop again.',
-    );
-  return control.database.of(options.cluster);
+async function findDatabase(options: DatabaseOptions): Promise<DatabaseClient> {
+  return (await findShop(options)).control.database.of(options.cluster);
 }
 
 const ofCluster = ({ cluster }: DatabaseOptions): string => (cluster === undefined ? '' : ` of ${cluster}`);

@@ -116,7 +116,7 @@ export const releases: readonly Release[] = [
     name: 'stock-stays-available',
     service: 'inventory',
     protocol: '2pc',
-    change: () => editSql(stock.take, 'available = available - total.quantity, ', ''),
+    change: () => editSql(stock.take, 'available = locked.available - total.quantity, ', ''),
   },
   // Sold items count as reserved for ever, so the three counters still add up.
   {
@@ -273,8 +273,8 @@ export const releases: readonly Release[] = [
     change: () =>
       editSql(
         stock.take,
-        'available = available - total.quantity, sold = sold + total.quantity',
-        'sold = sold + total.quantity, available = available - total.quantity',
+        'available = locked.available - total.quantity, sold = sold + total.quantity',
+        'sold = sold + total.quantity, available = locked.available - total.quantity',
       ),
   },
   // Each branch of a batch gets a statement of its own.

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { kubeVersionOption } from '#kube/chart-needs.js';
+import type { TestCustomer } from '../../support/customer/test-customer.js';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
@@ -36,6 +37,19 @@ const upgrade = (chart: string, ...args: string[]): Promise<string> =>
   helm('upgrade', 'shop', chart, '--reset-then-reuse-values', '--wait', '--timeout', '10m', ...args);
 const overlayOf = (stage: string): string[] => ['--values', path.join(chartFolder, `stages/${stage}.yaml`)];
 const rollback = (): Promise<string> => helm('rollback', 'shop', '--wait', '--timeout', '10m');
+
+/** The former stage must not serve its old data. The upgrade that the manual advises brings every order back. */
+async function rollBackOverMove(customer: TestCustomer, stage: string): Promise<void> {
+  await helm('rollback', 'shop');
+  await waitUntil('the refusal of the old database', deadlineMs, async () => {
+    const logs = await kubectl('logs', '--selector', 'app.kubernetes.io/component=monolith').catch(String);
+    return logs.includes('permission denied for database') || pollLater();
+  });
+  const { payer, id } = customer.confirmed.findLast(({ kind }) => kind === 'order')!;
+  assert.notEqual((await payer.connection.send({ path: `/api/orders/${id}` })).status, 404);
+  await upgrade(chartFolder, ...overlayOf(stage));
+  await customer.requireCorrectBooks();
+}
 
 async function callRedisWithoutPassword(): Promise<void> {
   const redis = ['exec', 'deployment/shop-tristate-redis', '--'];
@@ -238,6 +252,7 @@ export class ChartChecks {
       await customer.requireCorrectBooks();
       await tristate('verify');
       figures.push(`to ${stage}, ${stop}`);
+      if (stage === '08-database-split') await rollBackOverMove(customer, stage);
     }
     await uninstall();
     return figures.join('; ');

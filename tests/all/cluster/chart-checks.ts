@@ -3,10 +3,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { kubeVersionOption } from '#kube/chart-needs.js';
+import type { TestCustomer } from '../../support/customer/test-customer.js';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { scaleUpAndDown } from './autoscaling-check.js';
-import { moveDespiteKills, restoreAfterKill, withBackupFolder } from './backup-checks.js';
+import {
+  moveDespiteKills,
+  restoreAfterKill,
+  returnFromWrongBackup,
+  withBackupFolder,
+} from './backup-checks.js';
 import { CalmChecks } from './calm-checks.js';
 import type { Check, Target } from './check.js';
 import { helm, kubectl, namespace, pollLater, run, tristate } from './commands.js';
@@ -31,6 +37,19 @@ const upgrade = (chart: string, ...args: string[]): Promise<string> =>
   helm('upgrade', 'shop', chart, '--reset-then-reuse-values', '--wait', '--timeout', '10m', ...args);
 const overlayOf = (stage: string): string[] => ['--values', path.join(chartFolder, `stages/${stage}.yaml`)];
 const rollback = (): Promise<string> => helm('rollback', 'shop', '--wait', '--timeout', '10m');
+
+/** The former stage must not serve its old data. The upgrade that the manual advises brings every order back. */
+async function rollBackOverMove(customer: TestCustomer, stage: string): Promise<void> {
+  await helm('rollback', 'shop');
+  await waitUntil('the refusal of the old database', deadlineMs, async () => {
+    const logs = await kubectl('logs', '--selector', 'app.kubernetes.io/component=monolith').catch(String);
+    return logs.includes('permission denied for database') || pollLater();
+  });
+  const { payer, id } = customer.confirmed.findLast(({ kind }) => kind === 'order')!;
+  assert.notEqual((await payer.connection.send({ path: `/api/orders/${id}` })).status, 404);
+  await upgrade(chartFolder, ...overlayOf(stage));
+  await customer.requireCorrectBooks();
+}
 
 async function callRedisWithoutPassword(): Promise<void> {
   const redis = ['exec', 'deployment/shop-tristate-redis', '--'];
@@ -100,6 +119,11 @@ export class ChartChecks {
             '--set',
             'postgres.layout=separate,postgres.replicas=1',
           ),
+        { installation: false },
+      ],
+      [
+        'backup: the way back from a wrong backup has every order',
+        returnFromWrongBackup,
         { installation: false },
       ],
       ['backup: a release moves onto volumes despite kills', moveDespiteKills, { installation: false }],
@@ -228,6 +252,7 @@ export class ChartChecks {
       await customer.requireCorrectBooks();
       await tristate('verify');
       figures.push(`to ${stage}, ${stop}`);
+      if (stage === '08-database-split') await rollBackOverMove(customer, stage);
     }
     await uninstall();
     return figures.join('; ');

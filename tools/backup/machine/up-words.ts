@@ -11,8 +11,15 @@ type DataFiles = Readonly<Record<string, string>>;
 const recordSchema = z.looseObject({
   data: z.array(z.looseObject({ upOptions: z.string() })).default([]),
 });
-const readRecord = (files: DataFiles): z.infer<typeof recordSchema> =>
-  recordSchema.parse(JSON.parse(files[evolveFile] ?? '{"readOnly": []}'));
+
+/** A damaged record counts as missing, as it does for the launcher. */
+function readRecord(files: DataFiles): z.infer<typeof recordSchema> {
+  try {
+    return recordSchema.parse(JSON.parse(files[evolveFile] ?? ''));
+  } catch {
+    return { readOnly: [], data: [] };
+  }
+}
 
 /** Without a front door, a stage uses this many consecutive ports. */
 const portsOfInstances = 3;
@@ -27,6 +34,8 @@ export function readUpWords(files: DataFiles): Words {
     .map((word) => word.replaceAll(/'([^']*)'|\\(')/g, '$1$2'))
     .filter((word) => word !== '--detach');
 }
+
+export const hasUpWords = (files: DataFiles): boolean => readRecord(files).data.length > 0;
 
 /** A shop that has never finished a start has no record, and neither has the data of an early release. */
 function guessStage(files: DataFiles): number {

@@ -14,14 +14,13 @@ import { maxRateOf, type RateShape } from '#load/schedule/rate-shape.js';
 import { prepareVisitors } from '#load/shop-visitors.js';
 import type { FoundShop } from './find-shop.js';
 import type { ShopOptions } from './options.js';
+import { requireRequestsFile, type RequestsOptions } from './requests-options.js';
 
 /** The options of `tristate load` that determine its requests. */
-export interface LoadOptions extends ShopOptions, LoadParams {
+export interface LoadOptions extends ShopOptions, LoadParams, RequestsOptions {
   readonly iOwnThisTarget?: true;
   readonly closed?: true;
   readonly get?: readonly string[];
-  readonly requests?: string;
-  readonly allowWrites?: true;
   readonly insecure?: true;
   readonly protocol?: string;
   readonly consistency?: string;
@@ -45,10 +44,6 @@ export interface LoadOptions extends ShopOptions, LoadParams {
   readonly hedge?: number;
 }
 
-export const requestsHelp =
-  'requests to send: an nginx access log (also gzipped), a list of paths, or JSON lines';
-export const allowWritesHelp = 'also send the requests of --requests that may write, such as POST and DELETE';
-
 const defaultConnections = { open: 1_024, closed: 64 };
 const defaultClients = 16;
 /** Requests per second that one process sends on schedule, with a reserve. */
@@ -69,11 +64,14 @@ export async function planLoad(shop: FoundShop, options: LoadOptions): Promise<L
     const { requests, counts } = await readRequests(options.requests, {
       allowWrites: options.allowWrites === true,
       seed: options.seed,
+      logFormat: options.logFormat,
+      only: options.only,
+      skip: options.skip,
     });
     const lines = toHeaderLines(parseHeaders(options.header ?? [], 'all'), consistency, 'all');
     return { ...plan, kinds: toKinds(requests, lines), requestCounts: counts };
   }
-  if (options.allowWrites) throw new Failure('--allow-writes needs --requests.');
+  requireRequestsFile(options);
   const allowed = get === undefined ? [] : (['authorization'] as const);
   const headers = parseHeaders(options.header ?? [], allowed);
   if (protocol !== undefined && (get !== undefined || scenario.order === undefined))

@@ -1,18 +1,11 @@
-/** Turns the options of `balance compare --backend` into the plan of a comparison. */
-import { lookup } from 'node:dns/promises';
-import { isIP } from 'node:net';
-
+/** Turns the options of `balance compare` into the plan of a comparison on the user's servers. */
 import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
-import {
-  canDerive,
-  newDefaultCandidate,
-  ownStrategies,
-  type Candidate,
-  type OwnServer,
-  type OwnStrategy,
-} from '#compare/nginx/candidate.js';
-import { readCandidate } from '#compare/nginx/read-candidate.js';
+import { canDerive, mainLocationOf, ownStrategies, type Candidate, type OwnStrategy } from '#compare/nginx/candidate.js';
+import { confineCandidate, needsClients, workersOf } from '#compare/nginx/harness.js';
+import { readUserConfig, toCandidates, type UserConfig } from '#compare/nginx/read-candidates.js';
+import { findLogFormats } from '#compare/nginx/site.js';
+import { nameOf } from '#compare/nginx/syntax.js';
 import { findNginxVersion } from '#compare/nginx/temporary-nginx.js';
 import type { OwnOptions } from '#compare/own-comparison.js';
 import type { FigureName } from '#compare/rule/figures.js';
@@ -20,18 +13,21 @@ import { defaultBudgetMs } from '#compare/rule/race.js';
 import { splitList } from '#input/half-width.js';
 import { parseHttpUrl } from '#input/http-url.js';
 import { findName, plainName } from '#input/names.js';
-import type { Arrivals, RequestCounts, RequestKind } from '#load/load-plan.js';
-import { reachTarget, requireTarget, toRequestTarget } from '#load/load-target.js';
+import type { Arrivals, RequestCounts } from '#load/load-plan.js';
+import { toRequestTarget } from '#load/load-target.js';
 import { parseHeaders, toHeaderLines } from '#load/request-headers.js';
+import type { ParsedRequest } from '#load/requests/parse-request.js';
 import { describeRequests, readRequests } from '#load/requests/read-requests.js';
-import { maskPath, toKinds } from '#load/requests/request-kinds.js';
+import { maskPath } from '#load/requests/request-kinds.js';
 import { maskSecrets } from './mask-secrets.js';
+import { requireRequestsFile, type RequestsOptions } from './requests-options.js';
 
-export interface OwnServersOptions {
-  readonly backend: readonly string[];
+export interface OwnServersOptions extends RequestsOptions {
+  readonly backend?: readonly string[];
+  readonly upstream?: string;
   readonly get?: readonly string[];
-  readonly requests?: string;
-  readonly allowWrites?: true;
+  readonly speed?: number;
+  readonly insecure?: true;
   readonly candidate?: readonly string[];
   /** As typed. */
   readonly strategies?: string | undefined;
@@ -55,52 +51,93 @@ export interface OwnPlan extends OwnOptions {
   readonly requestCounts: RequestCounts | undefined;
 }
 
-const maxServers = 16;
 export const defaultTimeoutMs = 5_000;
 /** A name or an address with an optional port. It enters nginx's configuration. */
 const validHost = /^([\w.-]+|\[[\da-f:.]+\])(:\d{1,5})?$/i;
 
 export async function planOwnServers(options: OwnServersOptions): Promise<OwnPlan> {
-  const { backend, weights, arrivals, rate, rounds, seconds, seed, duration, warmUp } = options;
-  const urls = backend.map(readUrl);
-  const [first] = urls;
-  if (first === undefined || urls.length < 2 || urls.length > maxServers)
-    throw new Failure(`Name 2 to ${maxServers} servers, each with a --backend of its own.`);
-  if (urls.some(({ protocol }) => protocol !== first.protocol))
-    throw new Failure('An upstream of nginx uses either http:// or https:// for all its servers.');
-  if (weights !== undefined && weights.length !== urls.length)
-    throw new Failure(`--weights needs one number for each of the ${urls.length} servers, in their order.`);
+  const { weights, arrivals, rate, speed, rounds, seconds, seed, duration, warmUp } = options;
+  const backends = (options.backend ?? []).map(readUrl);
   const headers = toHeaderLines(parseHeaders(options.header ?? [], 'all'), undefined, 'all');
-  const host = headers.find((line) => /^host:/i.test(line))?.slice('host: '.length) ?? first.host;
-  if (!validHost.test(host)) throw new Failure('The header Host must be a name with an optional port.');
-  // No server gets a connection before the user's permission was checked for all of them.
-  const targets = urls.map((url) => requireTarget(url.origin, options.iOwnThisTarget === true));
-  const servers = await Promise.all(targets.map(reachServer));
-  if (new Set(servers.map(({ address }) => address)).size < servers.length)
-    throw new Failure('Two of the servers have the same address and port.');
-  const usual = newDefaultCandidate(
-    servers,
-    first.protocol === 'https:' ? host.replace(/:\d+$/, '') : undefined,
-  );
-  const files = (options.candidate ?? []).map((file) => readCandidate(file, servers, usual));
-  const [base = usual] = files.map(({ candidate }) => candidate);
-  const { kinds, requestCounts } = await readKinds(options, headers, host, base.path);
-  const adapt = (candidate: Candidate): Candidate => allowUnderscores(candidate, kinds);
-  const own = requireComparable(files.map(({ candidate }) => adapt(candidate)));
+  const host = headers.find((line) => /^host:/i.test(line))?.slice('host: '.length);
+  if (host !== undefined && !validHost.test(host))
+    throw new Failure('The header Host must be a name with an optional port.');
+  const configs = (options.candidate ?? []).map(readUserConfig);
+  const names = [...ownStrategies, ...configs.map(({ name }) => name)];
+  if (new Set(names).size < names.length)
+    throw new Failure('Each --candidate needs a file name that no other candidate has.');
+  const file = await readFile(options, configs);
+  const sent = [...headers, ...(file?.requests ?? []).flatMap((request) => request.headers ?? [])];
+  const { servers, own, base, remarks } = await toCandidates(configs, {
+    backends,
+    host,
+    upstream: options.upstream,
+    needsUnderscores: sent.some((line) => /^[^:]*_/.test(line)),
+    ownsTargets: options.iOwnThisTarget === true,
+    isInsecure: options.insecure === true,
+  });
+  if (weights !== undefined && weights.length !== servers.length)
+    throw new Failure(`--weights needs one number for each of the ${servers.length} servers, in their order.`);
+  const usualHost = host ?? base.entry.host ?? backends[0]?.host ?? servers[0]?.name.replace(/^unix:.*/, 'localhost');
+  const hasClients = own.some(needsClients);
+  const requests = (file?.requests ?? typedRequests(options.get, base)).map((request) => {
+    const { host: loggedHost = usualHost, client } = request.logged ?? {};
+    const defaults = [`Host: ${base.site.isPiece ? usualHost : loggedHost}`, ...(hasClients && client ? [`X-Forwarded-For: ${client}`] : [])];
+    // Of the lines with one name, only those of the first list count.
+    const lists = [headers, request.headers ?? [], defaults];
+    const nameOfLine = (line: string): string => line.slice(0, line.indexOf(':')).toLowerCase();
+    const lines = lists.reduce((all, more) => [...all, ...more.filter((line) => !all.map(nameOfLine).includes(nameOfLine(line)))]);
+    return { ...request, headers: lines };
+  });
   const nginxVersion = findNginxVersion();
-  const inputs = files.flatMap(({ candidate, ignored }) =>
-    ignored.length === 0 ? [] : `Not measured from ${candidate.name}: ${ignored.join(', ')}.`,
-  );
   return {
-    ...{ servers, own, kinds, nginxVersion, weights, arrivals, rate, rounds, seconds, seed, requestCounts },
-    base: adapt(base),
+    ...{ servers, own, base, requests, nginxVersion, weights, arrivals, rate, speed, rounds, seconds, seed },
+    isTyped: file === undefined,
+    requestCounts: file?.counts,
     strategies: readStrategies(options.strategies, own.length, (name) => canDerive(name, base, nginxVersion)),
     by: options.by ?? 'errors',
     timeoutMs: options.timeout ?? defaultTimeoutMs,
     budgetMs: duration === undefined ? defaultBudgetMs : 1_000 * duration,
     warmUpMs: warmUp === undefined ? undefined : 1_000 * warmUp,
-    inputs: [...(requestCounts === undefined ? [] : [describeRequests(requestCounts)]), ...inputs],
+    inputs: [...own.flatMap((one) => describeSite(one, usualHost)), ...remarks, ...(file ? [describeRequests(file.counts)] : [])],
   };
+}
+
+async function readFile(
+  options: OwnServersOptions,
+  configs: readonly UserConfig[],
+): Promise<Awaited<ReturnType<typeof readRequests>> | undefined> {
+  const { requests: file, speed, seed, logFormat, only, skip } = options;
+  requireRequestsFile(options);
+  if (speed !== undefined && file === undefined) throw new Failure('--speed needs --requests.');
+  if (file === undefined) return undefined;
+  return readRequests(file, {
+    ...{ seed, logFormat, only, skip },
+    allowWrites: options.allowWrites === true,
+    knownFormats: configs.flatMap(({ site }) => findLogFormats(site)),
+    needsUpstream: true,
+    keepsOrder: speed !== undefined,
+  });
+}
+
+function typedRequests(paths: readonly string[] | undefined, base: Candidate): ParsedRequest[] {
+  const prefix = mainLocationOf(base)?.words.find((word) => /^\/[\w./-]*$/.test(word)) ?? '/';
+  return (paths ?? [prefix]).map((path) => ({ method: 'GET', path: toRequestTarget(path) }));
+}
+
+/** Names where the replay enters a user's configuration, and each directive that the measurement leaves out. */
+function describeSite(candidate: Candidate, host = ''): string[] {
+  const { name, site, entry, upstreamName } = candidate;
+  const { influential, incidental } = confineCandidate(candidate).dropped;
+  const process = site.main.map(nameOf).filter((one) => !/^(?:events|worker_processes)$/.test(one));
+  const listed = (names: Iterable<string>): string => [...new Set(names)].join(', ').replace(/\p{C}/gu, '?');
+  const way = site.isPiece ? '' : `, entered as ${entry.isTls ? 'https' : 'http'}://${host.replace(/:\d+$/, '')}:${entry.port}`;
+  const rest = listed([...process, ...incidental]);
+  return [
+    `${name}: upstream ${upstreamName}${way}, with worker_processes ${workersOf(candidate)}.`,
+    influential.size > 0 && `Not in force, although they may change what the servers get: ${listed(influential)}.`,
+    rest !== '' && `Not needed for the comparison: ${rest}.`,
+  ].filter((sentence) => sentence !== false);
 }
 
 function readUrl(text: string): URL {
@@ -116,57 +153,6 @@ function readUrl(text: string): URL {
   return url;
 }
 
-async function reachServer(target: ReturnType<typeof requireTarget>): Promise<OwnServer> {
-  // By default, nginx verifies no certificate of its servers.
-  const { host, port } = await reachTarget(target, { option: '--backend', isInsecure: true });
-  const ip = isIP(host) === 0 ? (await lookup(host)).address : host;
-  return { name: `${target.url.hostname}:${port}`, address: `${isIP(ip) === 6 ? `[${ip}]` : ip}:${port}` };
-}
-
-async function readKinds(
-  { requests: file, get, allowWrites, seed }: OwnServersOptions,
-  headers: readonly string[],
-  host: string,
-  prefix: string,
-): Promise<Pick<OwnPlan, 'kinds' | 'requestCounts'>> {
-  if (allowWrites && file === undefined) throw new Failure('--allow-writes needs --requests.');
-  const typed = (get ?? [prefix]).map((path) => ({
-    method: 'GET',
-    path: toRequestTarget(path),
-    headers: [],
-  }));
-  if (typed.some(({ path }) => !path.startsWith(prefix)))
-    throw new Failure(`The paths of --get must begin with ${prefix}, the location of the candidate.`);
-  const { requests, counts } =
-    file === undefined
-      ? { requests: typed, counts: undefined }
-      : await readRequests(file, { allowWrites: allowWrites === true, seed, prefix });
-  const withHost = requests.map((request) => {
-    const own = request.headers ?? [];
-    return own.some((line) => /^host:/i.test(line))
-      ? request
-      : { ...request, headers: [`Host: ${host}`, ...own] };
-  });
-  return { kinds: toKinds(withHost, headers, file === undefined), requestCounts: counts };
-}
-
-/** By default, nginx drops a header such as `api_key`. The setting belongs to the candidate, so that it is printed. */
-function allowUnderscores(candidate: Candidate, kinds: readonly RequestKind[]): Candidate {
-  const hasUnderscore = ({ headers = [] }: Pick<RequestKind, 'headers'>): boolean =>
-    headers.some((line) => /^[^:]*_/.test(line));
-  if (!kinds.some((kind) => hasUnderscore(kind) || kind.recorded?.some(hasUnderscore))) return candidate;
-  return { ...candidate, http: [{ words: ['underscores_in_headers', 'on'] }, ...candidate.http] };
-}
-
-function requireComparable(own: Candidate[]): Candidate[] {
-  const names = [...ownStrategies, ...own.map(({ name }) => name)];
-  if (new Set(names).size < names.length)
-    throw new Failure('Each --candidate needs a file name that no other candidate has.');
-  if (own.some(({ path }) => path !== own[0]?.path))
-    throw new Failure('The candidates must have the same location.');
-  return own;
-}
-
 /** Without a candidate of the user, round-robin is the baseline if it takes part, and otherwise the first of the list. */
 function readStrategies(
   text: string | undefined,
@@ -178,9 +164,9 @@ function readStrategies(
   const names = splitList(text).map((typed) => {
     const name = findName(typed, ownStrategies);
     if (name === undefined)
-      throw new Failure(`With --backend, --strategies takes all, or a list of ${ownStrategies.join(', ')}.`);
+      throw new Failure(`On your own servers, --strategies takes all, or a list of ${ownStrategies.join(', ')}.`);
     if (!isPossible(name))
-      throw new Failure(`${name} needs a newer nginx, or does not work with a backup server.`);
+      throw new Failure(`${name} needs a newer nginx, or does not work with this upstream.`);
     return name;
   });
   const hasDefault = names.includes('round-robin') || ownCount + new Set(names).size < 2;

@@ -11,12 +11,16 @@ export interface AloneResult extends OwnServer {
   readonly capacity: number;
   /** True if the search ended before the server was full, so the capacity is only a lower bound. */
   readonly isAtCeiling: boolean;
+  /** The range in which a repetition would end. Absent if the capacity could not be measured repeatedly. */
+  readonly capacityRange?: { readonly min: number; readonly max: number };
+  /** False if the capacity is only a rough figure, which another run may miss by more than 15 %. */
+  readonly isRepeatable: boolean;
   /** Present if the server gave no correct response at all. */
   readonly error?: string;
 }
 
 /** Sends a closed loop to one server. */
-export type Probe = (server: OwnServer, connections: number, durationMs: number) => Promise<NginxBlock>;
+export type Probe = (server: OwnServer, connections: number, durationMs: number, warmUpMs?: number) => Promise<NginxBlock>;
 
 export interface SearchLimits {
   /** No probe sends more requests per second. */
@@ -31,6 +35,10 @@ const maxProbeConnections = 1_024;
 const connectionFactor = 4;
 /** A step that gains less than this factor has mostly lengthened the queue. */
 const minGain = 2;
+/** A full server is watched in probes of `windows` windows, until the mean of the windows has this standard error. */
+const steady = { windows: 3, minWindowMs: 500, minProbes: 2, maxProbes: 5, maxError: 0.04 } as const;
+/** A server was not full yet if twice the connections gain this factor. */
+const minLateGain = 1.25;
 const maxOverloadShare = 0.05;
 /** A server is broken only if it fails for this long. A stall, a burst of errors or a quick restart is over by then. */
 const patienceMs = 5_000;
@@ -108,7 +116,7 @@ async function* searchCapacity(
   while (light.length < 2) {
     const block = await awaitResponse(server, probe, minDurationMs);
     if (typeof block === 'string')
-      return { ...server, latencyMs: 0, capacity: 0, isAtCeiling: false, error: block };
+      return { ...server, latencyMs: 0, capacity: 0, isAtCeiling: false, isRepeatable: false, error: block };
     light.push(block);
     yield;
   }
@@ -137,10 +145,44 @@ async function* searchCapacity(
     }
     const isFull = !blocks.some(hasGained);
     capacity = Math.max(capacity, ...blocks.map((block) => rateOf(block, connections)));
-    if (isFull && capacity < ceiling) return { ...server, latencyMs, capacity, isAtCeiling: false };
+    if (isFull && capacity < ceiling) {
+      const rough = { ...server, latencyMs, capacity, isAtCeiling: false, isRepeatable: false };
+      return blocks.some(isRejecting) ? rough : yield* watchFull(rough, probe, connections / 2, { ceiling, untilMs });
+    }
     connections *= connectionFactor;
   }
-  return { ...server, latencyMs, capacity: Math.min(capacity, ceiling), isAtCeiling: true };
+  return { ...server, latencyMs, capacity: Math.min(capacity, ceiling), isAtCeiling: true, isRepeatable: true };
+}
+
+/** Counts the responses of a server that always has a queue. The short probes of the search are too noisy for that. */
+async function* watchFull(
+  rough: AloneResult,
+  probe: Probe,
+  firstConnections: number,
+  { ceiling, untilMs }: SearchLimits,
+): AsyncGenerator<undefined, AloneResult> {
+  const windowMs = Math.max(steady.minWindowMs, 3 * rough.latencyMs);
+  const meanOf = (values: readonly number[]): number => sum(values) / values.length;
+  let [result, connections] = [rough, firstConnections];
+  let rates: number[] = [];
+  for (let probes = 0; probes < steady.maxProbes && !result.isRepeatable && performance.now() < untilMs; probes++) {
+    const block = await probe(rough, connections, steady.windows * windowMs, windowMs);
+    yield;
+    if (isRejecting(block)) break;
+    const byWindow = Map.groupBy(block.successesMs, (atMs) => Math.floor(atMs / windowMs));
+    const own = Array.from({ length: steady.windows }, (_, index) => (1_000 * (byWindow.get(index)?.length ?? 0)) / windowMs);
+    if (meanOf(own) > 0.95 * ceiling) return { ...rough, capacity: ceiling, isAtCeiling: true, isRepeatable: true };
+    // The first probe does not show by itself that it has filled the server.
+    const mayGain = rates.length === 0 || (rates.length === steady.windows && meanOf(own) > minLateGain * meanOf(rates));
+    rates = mayGain ? own : [...rates, ...own];
+    if (mayGain) connections = Math.min(maxProbeConnections, 2 * connections);
+    const capacity = Math.max(1, meanOf(rates));
+    const error = Math.sqrt(meanOf(rates.map((rate) => (rate - capacity) ** 2)) / (rates.length - 1));
+    const capacityRange = { min: Math.max(0, capacity - 2 * error), max: capacity + 2 * error };
+    const isRepeatable = rates.length >= steady.minProbes * steady.windows && error <= steady.maxError * capacity;
+    result = { ...rough, capacity, capacityRange, isRepeatable };
+  }
+  return result;
 }
 
 export function isRejecting({ total }: NginxBlock): boolean {
@@ -179,9 +221,8 @@ export function proposeWeights(servers: readonly AloneResult[]): number[] {
 
 /** Returns a rate at which round-robin overfills the weakest server, and at which all servers together have room. */
 export function proposeRate(servers: readonly AloneResult[]): number {
-  const capacities = servers.map(({ capacity }) => capacity);
-
-  const fillsWeakest = servers.length * Math.min(...capacities);
+  const capacities = servers.filter(({ isBackup }) => !isBackup).map(({ capacity }) => capacity);
+  const fillsWeakest = capacities.length * Math.min(...capacities);
   return Math.max(
     1,
     Math.round(Math.min(ceilingRate, maxUtilization * sum(capacities), overfill * fillsWeakest)),

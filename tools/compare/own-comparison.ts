@@ -1,5 +1,7 @@
 /** Compares nginx configurations on servers that the user runs. */
 import type { Arrivals, RequestKind } from '#load/load-plan.js';
+import type { ParsedRequest } from '#load/requests/parse-request.js';
+import { toKinds } from '#load/requests/request-kinds.js';
 import type { Cleanup } from '#shop-access/cleanup.js';
 import {
   awaitResponse,
@@ -15,12 +17,16 @@ import {
 import {
   canDerive,
   deriveCandidate,
+  isRoundRobin,
   ownStrategies,
   type Candidate,
   type OwnServer,
   type OwnStrategy,
 } from './nginx/candidate.js';
 import { needsClients } from './nginx/harness.js';
+import { evenSequence } from './replay/even-sequence.js';
+import { planReplay, type Replay } from './replay/plan-replay.js';
+import { Timeline } from './replay/timeline.js';
 import { percentileOf, type FigureName } from './rule/figures.js';
 import type { Judgement } from './rule/judge.js';
 import { race, type Race, type Turn } from './rule/race.js';
@@ -35,7 +41,12 @@ export interface OwnOptions {
   readonly base: Candidate;
   /** By default, the strategies that the measurements suggest. */
   readonly strategies?: readonly OwnStrategy[] | undefined;
-  readonly kinds: readonly RequestKind[];
+  /** With all their headers. */
+  readonly requests: readonly ParsedRequest[];
+  /** True if the user has typed the paths. */
+  readonly isTyped: boolean;
+  /** Replays the log's own times at this multiple of its speed, instead of a constant rate. */
+  readonly speed?: number | undefined;
   readonly nginxVersion: string;
   readonly by: FigureName;
   readonly timeoutMs: number;
@@ -52,6 +63,12 @@ export interface OwnOptions {
 
 export interface Measurements {
   readonly beganAtMs: number;
+  readonly replay: Replay;
+  readonly kinds: readonly RequestKind[];
+  readonly emptyVariables: readonly string[];
+  /** With `speed`: the share of the log's time that the blocks have covered. */
+  readonly coveredShare?: number | undefined;
+  /** Empty if the replay differs from the log. */
   readonly alone: readonly AloneResult[];
   readonly weights: readonly number[];
   readonly rate: number;
@@ -61,7 +78,7 @@ export interface Measurements {
   /** Present if the servers answer a repeated request faster: the time that their caches need under a candidate. */
   readonly cacheWarmUpMs?: number | undefined;
   readonly candidates: readonly Candidate[];
-  /** Absent if a server fails alone. */
+  /** Absent if the replay differs from the log, or if a server fails alone. */
   readonly race?: Race<NginxBlock>;
   readonly died?: { readonly server: string; readonly error: string } | undefined;
 }
@@ -81,6 +98,10 @@ export class OwnComparison {
   private readonly bed: TestBed;
   /** A candidate keeps its text from its first block on. */
   private readonly candidates = new Map<string, Candidate>();
+  private kinds: readonly RequestKind[] = [];
+  private timeline: Timeline | undefined;
+  /** The place in the timeline at which each round begins. */
+  private readonly roundStartsMs = [0];
   private alone: readonly AloneResult[] = [];
   private weights: readonly number[];
   private cacheWarmUpMs: number | undefined;
@@ -98,19 +119,32 @@ export class OwnComparison {
   }
 
   async measure(): Promise<Measurements> {
-    const { servers, own, budgetMs, rate: givenRate, by, seed, rounds, seconds } = this.options;
-    const { beganAtMs } = this;
+    const { servers, own, budgetMs, rate, speed, seed, isTyped } = this.options;
+    const { beganAtMs, bed } = this;
     // A mistake in a candidate shows before any server gets a request.
-    for (const candidate of own) await this.sendAt(candidate, 1, 0);
-    this.report('measuring each server alone');
-    const alone = await measureAlone(servers, this.probe, {
-      ceiling: this.ceiling,
-      untilMs: beganAtMs + budgetMs / 5,
-    });
-    this.alone = alone;
-    if (alone.some(({ error }) => error !== undefined))
-      return { beganAtMs, alone, weights: this.weights, rate: givenRate ?? 0, warmUpMs: 0, candidates: [] };
+    for (const candidate of own) await bed.ask(candidate, undefined, async () => undefined);
+    this.report('checking the routes and the statuses');
+    const limits = { rate: this.ceiling, concurrency: servers.length, untilMs: performance.now() + budgetMs / 20 };
+    const replay = await planReplay(this.options.requests, this.derive('retry'), bed, limits);
+    this.kinds = toKinds(replay.requests, [], isTyped);
+    if (speed !== undefined) this.timeline = new Timeline(replay.requests, speed, seed);
+    if (!replay.checks.some(({ differs }) => differs)) {
+      this.report('measuring each server alone');
+      const untilMs = performance.now() + budgetMs / 5;
+      this.alone = await measureAlone(servers, this.probe, { ceiling: this.ceiling, untilMs });
+    }
+    const { alone, kinds, weights } = this;
+    const found = { beganAtMs, replay, kinds, alone, emptyVariables: bed.emptyVariables };
+    if (alone.length === 0 || alone.some(({ error }) => error !== undefined))
+      return { ...found, weights, rate: rate ?? 0, warmUpMs: 0, candidates: [] };
+    return { ...found, ...(await this.compare()) };
+  }
+
+  private async compare(): Promise<Omit<Measurements, 'beganAtMs' | 'replay' | 'kinds' | 'alone' | 'emptyVariables'>> {
+    const { budgetMs, by, seed, rounds, seconds } = this.options;
+    const { beganAtMs, alone, timeline } = this;
     this.weights = this.options.weights ?? proposeWeights(alone);
+    const givenRate = timeline?.rate ?? this.options.rate;
     const { rate, lowered } =
       givenRate === undefined ? await this.findRate() : { rate: givenRate, lowered: undefined };
     this.cacheWarmUpMs = await this.findCaches(rate);
@@ -129,22 +163,12 @@ export class OwnComparison {
       goesOn: (round: number, judgement: Judgement) => this.afterRound(round, judgement),
       elapsedMs: () => performance.now() - beganAtMs,
     };
-    this.report(`comparing ${this.suggest().join(', ')} at ${rate} requests/s`);
+    this.report(`comparing ${this.suggest().join(', ')} at ${Number(rate.toPrecision(3))} requests/s`);
     const raced = await race(track, { by, seed, budgetMs, firstSeconds, rounds, seconds });
     const { weights, cacheWarmUpMs, died } = this;
     const candidates = [...this.candidates.values()];
-    return {
-      beganAtMs,
-      alone,
-      weights,
-      rate,
-      lowered,
-      warmUpMs,
-      cacheWarmUpMs,
-      candidates,
-      race: raced,
-      died,
-    };
+    const coveredShare = timeline && Math.min(1, (this.roundStartsMs.at(-1) ?? 0) / timeline.lengthMs);
+    return { weights, rate, lowered, warmUpMs, cacheWarmUpMs, candidates, race: raced, died, coveredShare };
   }
 
   private get ceiling(): number {
@@ -158,37 +182,33 @@ export class OwnComparison {
     const retriable = [retriedError, ...retriedStatuses.map((status) => `status ${status}`)];
     const hasFailures = retriable.some((error) => this.bed.seenErrors.has(error));
     const isSuggested = (name: OwnStrategy): boolean => {
+      if (name === 'round-robin') return own.length === 0 || !isRoundRobin(base);
       if (name.startsWith('weighted')) return hasWeights;
       if (name.endsWith('retry')) return hasFailures;
       return name !== 'hash-uri' || this.cacheWarmUpMs !== undefined;
     };
     const chosen =
       strategies ?? ownStrategies.filter((name) => isSuggested(name) && canDerive(name, base, nginxVersion));
-    const all = [...own, ...chosen.map((name) => this.derive(name))];
-    for (const candidate of all)
-      if (!this.candidates.has(candidate.name)) this.candidates.set(candidate.name, candidate);
-    return all.map(({ name }) => name);
+    for (const candidate of own) this.candidates.set(candidate.name, candidate);
+    for (const name of chosen) this.candidates.getOrInsertComputed(name, () => this.derive(name));
+    return [...own.map(({ name }) => name), ...chosen];
   }
 
-  private derive(name: OwnStrategy, servers = this.options.servers): Candidate {
+  private derive(name: OwnStrategy): Candidate {
+    const { base, servers } = this.options;
     // nginx's own 502 looks like a 502 of the server, and a retry for it does no harm.
     const retried = retriedStatuses.filter(
       (status) => status === 503 || this.bed.seenErrors.has(`status ${status}`),
     );
-    return deriveCandidate(name, this.options.base, { servers, weights: this.weights, retried });
+    return deriveCandidate(name, base, { servers, weights: this.weights, retried });
   }
 
-  private readonly probe: Probe = (server, connections, durationMs) => {
-    const candidate = this.derive('round-robin', [server]);
-    // The server gets requests even if the user's block has it as a backup, or limits its connections.
-    const upstream = candidate.upstream.map((one) =>
-      one.words[0] === 'server' ? { words: one.words.slice(0, 2) } : one,
-    );
+  private readonly probe: Probe = (server, connections, durationMs, warmUpMs = 0) => {
+    const { kinds } = this;
+    const seed = this.nextSeed();
     const loop = { kind: 'closed', connections, maxRate: this.ceiling } as const;
-    return this.bed.send(
-      { ...candidate, upstream },
-      { loop, durationMs, warmUpMs: 0, seed: this.nextSeed() },
-    );
+    const load = { kinds, sequence: evenSequence(kinds, seed), loop, durationMs, warmUpMs, seed };
+    return this.bed.send(this.options.base, load, server);
   };
 
   private nextSeed(): number {
@@ -201,15 +221,17 @@ export class OwnComparison {
     durationMs: number,
     seed = this.nextSeed(),
     warmUpMs = 0,
+    { timesMs, sequence }: Partial<ReturnType<Timeline['cut']>> = {},
   ): Promise<NginxBlock> {
     const { arrivals } = this.options;
     const loop = {
       kind: 'open',
       shape: { kind: 'constant', rate },
       arrivals,
+      timesMs,
       connections: maxConnections,
     } as const;
-    return this.bed.send(candidate, { loop, durationMs, warmUpMs, seed });
+    return this.bed.send(candidate, { kinds: this.kinds, sequence, loop, durationMs, warmUpMs, seed });
   }
 
   /** Lowers the proposed rate until the servers keep up. Servers on one machine can do less than the sum of their capacities. */
@@ -245,7 +267,7 @@ export class OwnComparison {
   /** Sends a few requests twice, to the same servers. If that is faster, returns the time in which each address comes twice. */
   private async findCaches(rate: number): Promise<number | undefined> {
     const addresses = new Set(
-      this.options.kinds.flatMap(({ recorded = [] }) => recorded.map(({ path }) => path)),
+      this.kinds.flatMap(({ recorded = [] }) => recorded.map(({ path }) => path)),
     ).size;
     if (addresses < 2 * this.options.servers.length) return undefined;
     this.report('looking for caches');
@@ -270,7 +292,10 @@ export class OwnComparison {
     warmUpMs: number,
   ): Promise<NginxBlock> {
     const candidate = this.candidates.get(name) ?? this.options.base;
-    const block = await this.sendAt(candidate, rate, 1_000 * seconds, this.options.seed + round, warmUpMs);
+    const fromMs = this.roundStartsMs[round - 1] ?? 0;
+    this.roundStartsMs[round] = fromMs + 1_000 * seconds;
+    const part = this.timeline?.cut(fromMs, warmUpMs, 1_000 * seconds);
+    const block = await this.sendAt(candidate, rate, 1_000 * seconds, this.options.seed + round, warmUpMs, part);
     const sent = rate * (seconds + warmUpMs / 1_000);
     for (const server of this.alone) {
       // A server may still work on requests that were given up. Its next response shows that its queue is gone.

@@ -1,8 +1,11 @@
-/** Turns the measurements on a user's servers into the result of `balance compare --backend`. */
+/** Turns the measurements on a user's servers into the result of `balance compare`. */
 import type { AloneResult } from './measure-alone.js';
 import { renderCandidate, type CandidateText } from './nginx/candidate.js';
+import { noPatch, toPatch, type Patch } from './nginx/edits.js';
 import { ejection } from './nginx/harness.js';
 import { maxLateShare, type Measurements, type OwnOptions } from './own-comparison.js';
+import type { PathCheck } from './replay/check-statuses.js';
+import type { Replay } from './replay/plan-replay.js';
 import { toRows, type StrategyRow } from './rows.js';
 import { sum, type FigureName } from './rule/figures.js';
 import { blocksOf, margins, type Judgement } from './rule/judge.js';
@@ -12,6 +15,7 @@ import type { NginxBlock } from './test-bed.js';
 /** A reason for which the outcome is unknown. */
 export type Doubt =
   | { readonly code: 'server-fails' | 'server-died'; readonly server: string; readonly error: string }
+  | ({ readonly code: 'replay-differs' } & PathCheck)
   | { readonly code: 'missed-schedule'; readonly text: string }
   | { readonly code: 'all-fail'; readonly error: string }
   | { readonly code: 'cold-caches'; readonly neededSeconds: number }
@@ -21,8 +25,16 @@ export type Doubt =
 export interface OwnResult
   extends
     CandidateText,
+    Patch,
+    Pick<Replay, 'leftOut' | 'checks'>,
     Pick<Judgement, 'outcome' | 'winners'>,
-    Pick<Measurements, 'rate' | 'lowered' | 'weights'> {
+    Pick<Measurements, 'rate' | 'lowered' | 'weights' | 'coveredShare' | 'emptyVariables'> {
+  readonly upstream: string;
+  /** The mean rate of the replayed requests in the log, if it has times. */
+  readonly logRate: number | undefined;
+  readonly speed: number | undefined;
+  /** The servers that get more requests under the baseline than they can serve. `rate` is what they get. */
+  readonly overloaded: readonly { readonly server: string; readonly rate: number; readonly capacity: number }[];
   readonly baseline: string;
   readonly by: FigureName;
   readonly margins: typeof margins;
@@ -51,8 +63,10 @@ const minRounds = 4;
 const maxErrorShare = 0.01;
 const noText: CandidateText = { nginxConfig: '', location: [], locationPath: '/', needsNginx: '' };
 
-export function toOwnResult(measured: Measurements, { by, kinds, nginxVersion }: OwnOptions): OwnResult {
-  const { alone, race, candidates, rate, lowered, weights } = measured;
+/** @param fileRate the usable requests per second in the user's file */
+export function toOwnResult(measured: Measurements, options: OwnOptions, fileRate: number | undefined): OwnResult {
+  const { by, nginxVersion, base, own, speed, requests } = options;
+  const { alone, race, candidates, rate, lowered, weights, kinds, replay, coveredShare, emptyVariables } = measured;
   const rounds = race?.rounds ?? [];
   const blocks = rounds.flatMap((round) => [...round.values()]);
   const lateShare =
@@ -62,10 +76,12 @@ export function toOwnResult(measured: Measurements, { by, kinds, nginxVersion }:
   const winners = outcome === 'better' ? (race?.winners ?? []) : [];
   const textOf = (name: string | undefined): CandidateText => {
     const candidate = candidates.find((one) => one.name === name);
-    return candidate === undefined ? noText : renderCandidate(candidate);
+    return candidate === undefined ? noText : renderCandidate(candidate, nginxVersion);
   };
   const paths = kinds.map(({ name }) => name);
   const rows = race === undefined ? [] : toRows({ ...race, winners }, alone, paths);
+  const winner = candidates.find(({ name }) => name === winners[0]);
+  const shares = rows.find(({ strategy }) => strategy === race?.baseline)?.servers ?? [];
   return {
     outcome,
     winners,
@@ -73,6 +89,18 @@ export function toOwnResult(measured: Measurements, { by, kinds, nginxVersion }:
     by,
     margins,
     ...(outcome === 'unknown' ? noText : textOf(winners[0] ?? race?.baseline)),
+    ...(winner === undefined ? noPatch : toPatch(base.files, winner.files, !own.includes(winner))),
+    upstream: base.upstreamName,
+    leftOut: replay.leftOut,
+    checks: replay.checks,
+    emptyVariables,
+    logRate: fileRate && (fileRate * replay.requests.length) / requests.length,
+    speed,
+    coveredShare,
+    overloaded: alone.flatMap(({ name: server, capacity, capacityRange, isAtCeiling }, index) => {
+      const offered = rate * (shares[index]?.share ?? 0);
+      return isAtCeiling || offered <= (capacityRange?.max ?? capacity) ? [] : { server, rate: offered, capacity };
+    }),
     doubts,
     nginxVersion,
     rate,
@@ -101,9 +129,11 @@ function readLog(blocks: readonly NginxBlock[]): NginxLog {
 
 /** A proven gain stands under any noise. "Equal" also needs a measurement that could have shown a gain. */
 function findDoubts(
-  { alone, race, died, warmUpMs, cacheWarmUpMs = 0 }: Measurements,
+  { replay, alone, race, died, warmUpMs, cacheWarmUpMs = 0 }: Measurements,
   lateShare: number,
 ): Doubt[] {
+  const differing = replay.checks.filter(({ differs }) => differs);
+  if (differing.length > 0) return differing.map((check) => ({ code: 'replay-differs', ...check }));
   if (race === undefined)
     return alone.flatMap(({ name: server, error }) =>
       error === undefined ? [] : { code: 'server-fails', server, error },

@@ -56,14 +56,6 @@ export class Tally {
   }
 }
 
-/** A part of a block, for the plot over time. */
-export interface Slice {
-  /** On the clock of `performance.now()`. */
-  readonly atMs: number;
-  readonly meanMs: number;
-  readonly errors: number;
-}
-
 export interface MeasuredBlock extends Block {
   readonly seconds: number;
   /** Its latencies are in the order of the responses. */
@@ -72,7 +64,8 @@ export interface MeasuredBlock extends Block {
   readonly servers: ReadonlyMap<string, Tally>;
   /** By the name of the kind. */
   readonly paths: ReadonlyMap<string, Tally>;
-  readonly slices: readonly Slice[];
+  /** The time of each correct response, since the beginning of the measurement. Those of the warm-up are included. */
+  readonly successesMs: readonly number[];
   /** The requests that this process has sent late, because it had no CPU time. */
   readonly late: number;
   /** Responses per second, without the first and the last responses, which a slow path would stretch. */
@@ -81,7 +74,6 @@ export interface MeasuredBlock extends Block {
 }
 
 export const retriedError = 'retried';
-const sliceMs = 250;
 /** Time for preparing the load. */
 const startMs = 5;
 
@@ -89,14 +81,12 @@ const startMs = 5;
 export async function sendBlock(plan: LoadPlan): Promise<MeasuredBlock> {
   const beginsAtMs = performance.now() + startMs + plan.warmUpMs;
   const total = new Tally();
-  const [servers, paths, slices] = [
-    new Map<string, Tally>(),
-    new Map<string, Tally>(),
-    new Map<number, Tally>(),
-  ];
+  const [servers, paths] = [new Map<string, Tally>(), new Map<string, Tally>()];
   const endsMs: number[] = [];
+  const successesMs: number[] = [];
   let late = 0;
   const count = (request: TimedRequest, doneMs: number, error: string | undefined, tried: string[]): void => {
+    if (error === undefined) successesMs.push(doneMs);
     if (request.dueMs < 0) return;
     if (request.takenUpMs - request.dueMs > lateMs) late += 1;
     // A pause of this process is not the candidate's fault. Any wait for a connection still counts.
@@ -105,7 +95,6 @@ export async function sendBlock(plan: LoadPlan): Promise<MeasuredBlock> {
     for (const address of tried) tallyAt(servers, address).add(undefined, retriedError);
     if (last !== undefined) tallyAt(servers, last).add(latencyMs, error);
     tallyAt(paths, plan.kinds[request.kind]?.name ?? '').add(latencyMs, error);
-    tallyAt(slices, Math.floor(request.dueMs / sliceMs)).add(latencyMs, error);
     total.add(latencyMs, error);
     endsMs.push(doneMs);
   };
@@ -117,7 +106,7 @@ export async function sendBlock(plan: LoadPlan): Promise<MeasuredBlock> {
           request,
           doneMs,
           outcome === 'success' ? undefined : `status ${status}`,
-          servedBy.match(/[^\s,]+/g) ?? [],
+          servedBy === '' ? [] : servedBy.split(/, | : /),
         ),
       lost: (request, loss, _outcome, doneMs) => count(request, doneMs, loss, []),
     },
@@ -129,13 +118,7 @@ export async function sendBlock(plan: LoadPlan): Promise<MeasuredBlock> {
     total,
     servers,
     paths,
-    slices: [...slices]
-      .sort(([one], [other]) => one - other)
-      .map(([index, { meanMs, errorCount }]) => ({
-        atMs: beginsAtMs + index * sliceMs,
-        meanMs,
-        errors: errorCount,
-      })),
+    successesMs,
     late,
     throughput: throughputOf(endsMs),
     clients: run.recorder.clients,

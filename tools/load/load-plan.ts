@@ -35,7 +35,13 @@ export interface RecordedRequest {
 export interface RequestCounts {
   readonly usable: number;
   readonly sampled: number;
-  readonly leftOut: { readonly writes: number; readonly otherPaths: number; readonly unreadable: number };
+  readonly leftOut: Readonly<Record<'writes' | 'otherPaths' | 'unreadable' | 'servedByNginx', number>>;
+  /** The names of the formats that the lines have. */
+  readonly formats: readonly string[];
+  /** The names of the lines' fields that the load does not use. */
+  readonly unusedFields: readonly string[];
+  /** The usable requests per second, if the file has times. */
+  readonly rate?: number | undefined;
   /** Such as `line 7: it has no "path"`. */
   readonly firstProblem?: string | undefined;
 }
@@ -62,6 +68,8 @@ export interface OpenLoop {
   readonly shape: RateShape;
   /** Regular by default. */
   readonly arrivals?: Arrivals | undefined;
+  /** The ascending times of all requests, negative in the warm-up. They replace `shape` and `arrivals`. */
+  readonly timesMs?: readonly number[] | undefined;
   /**
    * Maximum of connections, which are opened as needed. Further requests wait, and their waiting time counts.
    */
@@ -91,6 +99,8 @@ export interface LoadPlan {
   readonly kinds: readonly RequestKind[];
   /** Present if the kinds come from a user's file. */
   readonly requestCounts?: RequestCounts;
+  /** The requests in their order, which begins again at its end. By default they are drawn at random. */
+  readonly sequence?: readonly { readonly kind: number; readonly choice: number }[] | undefined;
   readonly loop: OpenLoop | ClosedLoop;
   readonly durationMs: number;
   /** Duration of the warm-up, at the initial rate. It is not measured. */

@@ -1,7 +1,9 @@
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 
+import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
 import { ownStrategies } from '#compare/nginx/candidate.js';
+import { toFailure } from '#compare/nginx/read-candidates.js';
 import { OwnComparison } from '#compare/own-comparison.js';
 import { toOwnResult } from '#compare/own-result.js';
 import { describeOwnReport, renderOwnReport } from '#compare/report/own-report.js';
@@ -10,7 +12,6 @@ import { defaultBudgetMs } from '#compare/rule/race.js';
 import { withCleanup } from '#shop-access/cleanup.js';
 import { splitList } from '#input/half-width.js';
 import { arrivalKinds } from '#load/load-plan.js';
-import { allowWritesHelp, requestsHelp } from '../load-options.js';
 import { duration, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import {
@@ -19,11 +20,13 @@ import {
   planOwnServers,
   type OwnServersOptions,
 } from '../own-servers-options.js';
+import { newRequestsOptions } from '../requests-options.js';
 import { clearStatus, showStatus, tellInterrupted } from '../status-line.js';
 import { addLabAlias } from './lab.js';
 
 interface CompareOptions extends OwnServersOptions {
   readonly html?: string;
+  readonly diff?: string;
   readonly json?: true;
 }
 
@@ -33,26 +36,42 @@ const repeatable = (text: string, earlier: readonly string[] | undefined): strin
 ];
 const readWeights = (text: string): number[] => splitList(text).map((part) => wholeNumber(1, 1_000)(part));
 
+function readSpeed(text: string): number {
+  const speed = Number(text.replace(/[x×]$/, ''));
+  if (speed >= 0.01 && speed <= 10_000) return speed;
+  throw new InvalidArgumentError('It must be a number from 0.01 to 10000.');
+}
+
 const help = `
-With --backend, the command puts an nginx before your own servers instead. It measures each server alone, finds a rate, and
+With --candidate or --backend, the command puts an nginx before your own servers instead, and the options from --backend
+on apply. It checks the replay against your log, measures each server alone, finds a rate, and
 runs the candidates in short blocks of random order, until one is better, they are equal, or the time is up.
 Exit code 2: the outcome is unknown.
 
-Example:
+Examples:
+  nginx -T > site.conf
+  npx tristate balance compare --candidate site.conf --requests access.log --html report.html
   npx tristate balance compare --backend http://127.0.0.1:3001 --backend http://127.0.0.1:3002 --requests access.log`;
 
 function newOwnOptions(): Option[] {
-  const option = (flags: string, text: string): Option => new Option(flags, `with --backend: ${text}`);
+  const option = (flags: string, text: string): Option => new Option(flags, text);
   return [
+    option('--backend <url>', "a server of your own; give it once for each server (default: the candidate's upstream)")
+      .argParser(repeatable)
+      .conflicts(['scenario', 'events']),
+    option('--candidate <file>', 'your configuration, as the baseline: the output of `nginx -T`, or a file; can be repeated')
+      .argParser(repeatable)
+      .conflicts(['scenario', 'events']),
+    option('--upstream <name>', 'the upstream to compare, if the configuration has several'),
     option('--get <path...>', 'paths to request (default: /)'),
-    option('--requests <file>', requestsHelp).conflicts('get'),
-    option('--allow-writes', allowWritesHelp),
-    option('--candidate <file>', 'your nginx configuration, as the baseline; can be repeated').argParser(
-      repeatable,
-    ),
+    ...newRequestsOptions(['get']),
+    option('--speed <factor>', "replay the log's own bursts at this multiple of their speed")
+      .argParser(readSpeed)
+      .conflicts(['rate', 'arrivals']),
+    option('--diff <file>', 'file for the advised change, for `patch`'),
     option(
       '--by <figure>',
-      'the figure that decides where they disagree (default: errors, then mean)',
+      'the latency that decides after the errors (default: mean)',
     ).choices(figureNames),
     option('--duration <seconds>', `time limit (default: ${defaultBudgetMs / 1_000})`)
       .argParser(duration(10, 86_400, 's'))
@@ -73,6 +92,7 @@ function newOwnOptions(): Option[] {
     option('--arrivals <name>', 'even or random gaps between requests (default: regular)').choices(
       arrivalKinds,
     ),
+    option('--insecure', 'do not verify the certificates of servers on another machine'),
     option('--i-own-this-target', 'confirmation for servers on another machine'),
   ];
 }
@@ -84,9 +104,12 @@ export function addCompare(balance: Command): void {
     'compare',
     'balancing',
     async (options: Partial<CompareOptions>, self, runLab) => {
-      if (options.backend !== undefined) return compare(options as CompareOptions, self);
+      if ((options.backend ?? options.candidate) !== undefined)
+        return compare(options as CompareOptions, self).catch((error: unknown) => {
+          throw toFailure(error);
+        });
       const stray = ownOptions.find((option) => option.attributeName() in options);
-      if (stray !== undefined) throw new Failure(`${stray.long} needs --backend.`);
+      if (stray !== undefined) throw new Failure(`${stray.long} needs --backend or --candidate.`);
       return runLab();
     },
   );
@@ -95,25 +118,20 @@ export function addCompare(balance: Command): void {
     'compare nginx configurations on your own servers, or the strategies of `lab balancing`',
   );
   for (const option of command.options) {
-    if (option.name() === 'rate') option.defaultValueDescription += ' for the lab; with --backend, measured';
+    if (option.name() === 'rate') option.defaultValueDescription += ' for the lab; on your own servers, measured';
     if (option.name() === 'strategies') shareStrategies(option, command);
   }
-  command.addOption(
-    new Option('--backend <url>', 'a server of your own; give it once for each server')
-      .argParser(repeatable)
-      .conflicts(['scenario', 'events']),
-  );
   for (const option of ownOptions) command.addOption(option);
   command.addHelpText('after', help);
 }
 
-/** The lab has other strategies than --backend, which may come later in the command. So the list stays a text for it. */
+/** The lab has other strategies than a user's servers, which may be named later in the command. So the list stays a text for it. */
 function shareStrategies(option: Option, command: Command): void {
   const { parseArg } = option;
-  option.description += `; with --backend, of ${ownStrategies.join(', ')}`;
-  option.defaultValueDescription += ' for the lab; with --backend, as the measurements suggest';
+  option.description += `; on your own servers, of ${ownStrategies.join(', ')}`;
+  option.defaultValueDescription += ' for the lab; on your own servers, as the measurements suggest';
   option.argParser((text, earlier) =>
-    argumentsOf(command).some((word) => /^--backend(?:=|$)/.test(word)) ? text : parseArg?.(text, earlier),
+    argumentsOf(command).some((word) => /^--(?:backend|candidate)(?:=|$)/.test(word)) ? text : parseArg?.(text, earlier),
   );
 }
 
@@ -123,24 +141,29 @@ function argumentsOf(command: Command): string[] {
 }
 
 async function compare(options: CompareOptions, command: Command): Promise<void> {
-  const { html, json } = options;
+  const { html, diff, json } = options;
   // The defaults of these options are for the lab's back ends.
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
   const [rate, strategies] = [
     isGiven('rate') ? options.rate : undefined,
     isGiven('strategies') ? options.strategies : undefined,
   ];
-  prepareOutputFiles({ html }, { requests: options.requests, candidate: options.candidate });
+  prepareOutputFiles({ html, diff }, { requests: options.requests, candidate: options.candidate });
   const date = new Date().toISOString();
   showStatus('reading the files');
   const plan = await planOwnServers({ ...options, rate, strategies }).finally(clearStatus);
+  // The includes are known only now.
+  prepareOutputFiles({ html, diff }, { candidate: plan.own.flatMap(({ files }) => [...files.texts.keys()]) });
   const measured = await withCleanup((cleanup) => {
     cleanup.onInterrupt(() => tellInterrupted('before the last round, so there is no result'));
     return new OwnComparison(plan, cleanup, tellProgress).measure();
   }).finally(clearStatus);
   const { inputs, requestCounts } = plan;
+  const result = toOwnResult(measured, plan, requestCounts?.rate);
+  const patch = ['patch', ...result.patchArguments].map(shellWord).join(' ');
   const report = {
-    ...toOwnResult(measured, plan),
+    ...result,
+    patchCommand: result.diff === '' ? '' : `${patch} < ${shellWord(diff ?? 'change.diff')}`,
     date,
     command: describeCommand(argumentsOf(command), options),
     inputs,
@@ -148,6 +171,7 @@ async function compare(options: CompareOptions, command: Command): Promise<void>
   if (json) printJson({ ...report, requestCounts });
   else process.stdout.write(`\n${describeOwnReport(report)}\n`);
   if (html !== undefined) writeOutputFile(html, renderOwnReport(report, measured));
+  if (diff !== undefined) writeOutputFile(diff, report.diff);
   process.exitCode = report.outcome === 'unknown' ? 2 : 0;
 }
 

@@ -28,9 +28,10 @@ import { scenarios } from '#load/scenarios.js';
 import { findServer, type FoundShop } from '../find-shop.js';
 import { labOptions } from '../lab-options.js';
 import { eventsOption, newEventOutput } from '../lab-output.js';
-import { allowWritesHelp, planLoad, requestsHelp, workersFor, type LoadOptions } from '../load-options.js';
+import { planLoad, workersFor, type LoadOptions } from '../load-options.js';
 import { addShopOptions, duration, percent, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
+import { newRequestsOptions } from '../requests-options.js';
 import { describeCapacity, renderCapacityHtml } from '../reports/capacity-report.js';
 import { describeLoad, loadTexts } from '../reports/load-text.js';
 import { clearStatus, showStatus, tellInterrupted } from '../status-line.js';
@@ -52,8 +53,9 @@ export function addLoad(program: Command): void {
   command
     .option('--closed', 'closed loop: each of --connections clients sends its next request after a response')
     .option('--get <path...>', 'paths to request instead of a scenario')
-    .addOption(new Option('--requests <file>', requestsHelp).conflicts(['get', 'protocol', 'inCluster']))
-    .option('--allow-writes', allowWritesHelp)
+  ;
+  for (const option of newRequestsOptions(['get', 'protocol', 'inCluster'])) command.addOption(option);
+  command
     .addOption(
       new Option('--protocol <name>', 'commit protocol of the orders (default: the one of the shop)').choices(
         protocolNames,

@@ -1,14 +1,17 @@
-/** The report of `balance compare --backend`, for a terminal and as a page. */
+/** The report of `balance compare`, for a terminal and as a page. */
+import { percentileCurve } from '#load/report/load-html.js';
 import { renderHtmlTable, renderPage, renderParagraph } from '#load/report/html-page.js';
 import { escapeHtml } from '#rendering/escape-html.js';
 import { whole } from '#rendering/figures.js';
 import { renderTable } from '#rendering/text-table.js';
-import type { CandidateText } from '../nginx/candidate.js';
+import { ownStrategies, type CandidateText } from '../nginx/candidate.js';
 import type { Measurements } from '../own-comparison.js';
 import type { OwnResult } from '../own-result.js';
-import type { LatencyRow } from '../rows.js';
+import { describeLeftOut } from '../replay/plan-replay.js';
+import type { LatencyRow, StrategyRow } from '../rows.js';
+import { blocksOf } from '../rule/judge.js';
 import { describeNotes, describeVerdict } from './own-verdict.js';
-import { renderRacePlots } from './plots.js';
+import { histogramOf, renderServers, serversStyle } from './plots.js';
 import { describeStanding, ms, percent } from './sentences.js';
 
 export interface OwnReport extends OwnResult {
@@ -18,6 +21,8 @@ export interface OwnReport extends OwnResult {
   readonly command: string;
   /** Sentences about the user's files. */
   readonly inputs: readonly string[];
+  /** The command that applies the diff. */
+  readonly patchCommand: string;
 }
 
 interface Table {
@@ -26,64 +31,120 @@ interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
+const style = `<style>${serversStyle}
+.outcome .headline { font-size: 1.5rem; line-height: 1.3; }
+.diff { margin: 0.8rem 0; padding: 0.6rem 0; overflow-x: auto; line-height: 1.55; background: var(--card); border: 1px solid var(--rule); border-radius: 0.5rem; }
+.diff > * { display: block; min-width: max-content; padding: 0 1rem; text-decoration: none; }
+.diff ins { background: color-mix(in srgb, var(--success) 16%, transparent); font-weight: 700; }
+.diff del { background: color-mix(in srgb, var(--failure) 16%, transparent); }
+</style>`;
+
 export function describeOwnReport(report: OwnReport): string {
   const { headline, gains, reasons } = describeVerdict(report);
-  const [summary, ...details] = tablesOf(report);
   const text = ({ title, header, rows }: Table): string => `${title}\n\n${renderTable(header, rows)}`;
   return [
     [headline, ...gains.map((gain) => `    ${gain}`), ...reasons].join('\n'),
-    [...describeNotes(report).map((note) => `! ${note}`), ...report.inputs].join('\n'),
-    ...[summary, ...details].flatMap((table) => (table === undefined ? [] : text(table))),
-    report.outcome === 'unknown'
-      ? ''
-      : describeConfiguration(report.winners[0] ?? report.baseline, report, report),
+    report.diff === '' ? describeAdvised(report) : `${report.diff}\n${describeApplying(report)} ${report.patchCommand}`,
+    [...describeNotes(report).map((note) => `! ${note}`), ...describeInputs(report)].join('\n'),
+    ...tablesOf(report).map(text),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
 }
 
-export function renderOwnReport(report: OwnReport, { race, beganAtMs }: Measurements): string {
-  const { outcome, strategies, winners, baseline, date, nginxVersion, tookSeconds } = report;
+export function renderOwnReport(report: OwnReport, { race }: Measurements): string {
+  const { outcome, strategies, baseline, date, nginxVersion, tookSeconds, upstream } = report;
   const { headline, gains, reasons } = describeVerdict(report);
   const [summary, ...details] = tablesOf(report).map(
     ({ title, header, rows }) =>
       renderParagraph(title, 'dim') + renderHtmlTable(header, rows, (row) => rows[row]?.[1] === '✓ best'),
   );
   const code = (text: string): string => `<pre class="block">${escapeHtml(withoutCredentials(text))}</pre>`;
-  const advised = outcome === 'unknown' ? undefined : (winners[0] ?? baseline);
-  const others = strategies.filter(({ strategy }) => strategy !== advised);
-  const names = strategies.map(({ strategy }) => strategy);
+  const advised = describeAdvised(report);
+  const change =
+    report.diff === ''
+      ? [advised === '' ? '' : `<h2>The configuration</h2>${code(advised)}`]
+      : [
+          '<h2>The change</h2>',
+          renderDiff(report.diff),
+          `<p class="dim">${escapeHtml(describeApplying(report))} <code>${escapeHtml(report.patchCommand)}</code></p>`,
+        ];
+  const shown = shownOf(report);
+  const curves = shown.map(({ strategy: name }) => ({ name, histogram: histogramOf(blocksOf(race?.rounds ?? [], name)) }));
+  const why = outcome === 'better' ? `Why ${report.winners[0]} wins` : 'Where the requests go';
   return renderPage('Which configuration should your nginx use?', [
+    style,
     renderParagraph(
-      `${date.slice(0, 16).replace('T', ' ')} UTC · nginx ${nginxVersion} · ${whole(tookSeconds)} s`,
+      `upstream ${upstream} · ${date.slice(0, 16).replace('T', ' ')} UTC · nginx ${nginxVersion} · ${whole(tookSeconds)} s`,
       'dim',
     ),
     `<section class="outcome ${outcome}"><p class="headline">${escapeHtml(headline)}</p>`,
     gains.length === 0 ? '' : `<ul>${gains.map((gain) => `<li>${escapeHtml(gain)}</li>`).join('')}</ul>`,
     ...reasons.map((reason) => renderParagraph(reason)),
     '</section>',
-    summary ?? '',
+    ...change,
+    ...(shown.length === 0 ? [] : [`<h2>${escapeHtml(why)}</h2>`, renderServers(report, shown, baseline)]),
     ...describeNotes(report).map((note) => renderParagraph(note, 'warning')),
-    ...(race === undefined ? [] : renderRacePlots(race.rounds, names, beganAtMs)),
-    ...(advised === undefined
-      ? []
-      : ['<h2>The configuration</h2>', code(describeConfiguration(advised, report, report))]),
-    '<h2>Details</h2>',
+    '<h2>The measurements</h2>',
+    summary ?? '',
+    shown.length === 0 ? '' : percentileCurve(curves.toReversed()),
     ...details,
-    ...report.inputs.map((text) => renderParagraph(text)),
+    '<h2>What was measured</h2>',
+    ...describeInputs(report).map((text) => renderParagraph(text)),
     renderParagraph('The command, without its secrets:', 'dim'),
     code(report.command),
-    ...others.map(
+    ...strategies.map(
       (row) =>
         `<details><summary>The configuration of ${escapeHtml(row.strategy)}</summary>${code(describeConfiguration(row.strategy, row, report))}</details>`,
     ),
   ]);
 }
 
+function renderDiff(diff: string): string {
+  const lines = withoutCredentials(diff).split(/(?<=\n)/).map((line) => {
+    const [tag, kind] = /^(?:---|\+\+\+|@@) /.test(line) ? ['span', ' class="dim"'] : [{ '+': 'ins', '-': 'del' }[line[0] ?? ''] ?? 'span', ''];
+    return `<${tag}${kind}>${escapeHtml(line)}</${tag}>`;
+  });
+  return `<pre class="diff">${lines.join('')}</pre>`;
+}
+
+function describeApplying({ needsNginx }: OwnResult): string {
+  return `Measured as shown, for nginx ${needsNginx} or newer. To apply it:`;
+}
+
+/** Without a diff, the advice is a text to paste. A user's file that stays as it is needs neither. */
+function describeAdvised(report: OwnReport): string {
+  const name = report.winners[0] ?? report.baseline;
+  const isKept = name === report.baseline && !(ownStrategies as string[]).includes(name);
+  return report.outcome === 'unknown' || isKept ? '' : describeConfiguration(name, report, report);
+}
+
+function describeInputs({ inputs, leftOut, checks, emptyVariables, strategies }: OwnReport): string[] {
+  const check =
+    checks.length === 0
+      ? 'The replay was not checked against statuses of a log.'
+      : `The replay has the statuses of the log on ${checks.length === 1 ? 'its path' : `all ${checks.length} paths`}.`;
+  return [
+    ...inputs,
+    ...(leftOut.length > 0 ? [`Also left out, by nginx's routing: ${describeLeftOut(leftOut)}.`] : []),
+    ...(emptyVariables.length > 0 ? [`Unknown to this nginx, and so empty: $${emptyVariables.join(', $')}.`] : []),
+    ...(strategies.length > 0 ? [check] : []),
+  ];
+}
+
+/** Returns the baseline, and then the winner or else the candidate that has run most. */
+function shownOf({ strategies, baseline, winners }: OwnResult): StrategyRow[] {
+  const rivals = strategies.filter(({ strategy }) => strategy !== baseline);
+  const rival =
+    rivals.find(({ strategy }) => strategy === winners[0]) ?? rivals.sort((one, other) => other.requests - one.requests)[0];
+  return [...strategies.filter(({ strategy }) => strategy === baseline), ...(rival === undefined ? [] : [rival])];
+}
+
 /** A page gets shared, and a fixed header for the servers is often a key. Values without fixed text stay. */
 export function withoutCredentials(configuration: string): string {
-  const header = /^( *proxy_set_header (?!(?:host|connection|x-forwarded-\w+) )\S+) (?!(?:""|\$\w+);$).*$/gim;
-  return configuration.replace(header, '$1 …; # The terminal shows this value.');
+  const setting =
+    /\b((?:proxy_set_header|(?:uwsgi|scgi|fastcgi)_param|add_header|set)\s+(?!(?:host|connection|x-forwarded-\w+)\s)\S+)\s+(?!\s|(?:""|\$\w+);\r?$).*$/gim;
+  return configuration.replace(setting, '$1 …; # The terminal shows this value.');
 }
 
 /** The text is also a valid file for --candidate. */
@@ -106,29 +167,40 @@ function figureCells({ requests, errors, meanMs, p50Ms, p99Ms }: LatencyRow): st
   return [...latencies, errors === 0 ? '0' : `${whole(errors)} (${percent(errors / requests)})`];
 }
 
-function tablesOf({
-  servers,
-  weights,
-  strategies,
-  winners,
-  baseline,
-  rate,
-  seconds,
-  warmUpSeconds,
-}: OwnResult): Table[] {
+function describeCapacity({ capacity, capacityRange, isAtCeiling, isRepeatable }: OwnResult['servers'][number]): string {
+  if (isAtCeiling) return `at least ${whole(capacity)}`;
+  if (isRepeatable) return whole(capacity);
+  const range = capacityRange && `${whole(capacityRange.min)} to ${whole(capacityRange.max)}`;
+  return `cannot tell: ${range ?? `roughly ${whole(capacity)}`}`;
+}
+
+function tablesOf(result: OwnResult): Table[] {
+  const { servers, weights, strategies, winners, checks, rate, speed, seconds, warmUpSeconds } = result;
   const alone: Table = {
     title: 'Each server alone:',
     header: ['server', 'latency ms', 'capacity, requests/s', 'weight'],
-    rows: servers.map(({ name, latencyMs, capacity, isAtCeiling, error }, index) =>
-      error === undefined
-        ? [name, ms(latencyMs), `${isAtCeiling ? 'at least ' : ''}${whole(capacity)}`, String(weights[index])]
-        : [name, '-', '-', '-'],
+    rows: servers.map((server, index) =>
+      server.error === undefined
+        ? [server.name, ms(server.latencyMs), describeCapacity(server), String(weights[index])]
+        : [server.name, '-', '-', '-'],
     ),
   };
+  const statuses: Table = {
+    title: 'The commonest status of each path:',
+    header: ['path', 'share', 'in the log', 'in the replay', 'differing requests'],
+    rows: checks.map(({ path, share, logged, replayed, differing, checked }) => [
+      path,
+      percent(share),
+      String(logged),
+      replayed === 0 ? 'none' : String(replayed),
+      `${differing} of ${checked}`,
+    ]),
+  };
   const [first] = strategies;
-  if (first === undefined) return [alone];
+  if (first === undefined) return [servers.length === 0 ? statuses : alone];
+  const pace = speed === undefined ? `at ${whole(rate)} requests/s` : `with the log's own times at ${speed} times its speed`;
   const summary: Table = {
-    title: `Blocks of about ${seconds.toFixed(1)} s in random order, at ${whole(rate)} requests/s, each after ${warmUpSeconds.toFixed(1)} s of warm-up. Trailing candidates run less often:`,
+    title: `Blocks of about ${seconds.toFixed(1)} s in random order, ${pace}, each after ${warmUpSeconds.toFixed(1)} s of warm-up. Trailing candidates run less often:`,
     header: ['candidate', 'result', 'blocks', 'requests', ...figureHeads, 'shares %'],
     rows: strategies.map((row) => [
       row.strategy,
@@ -139,13 +211,7 @@ function tablesOf({
       row.servers.map(({ share }) => Math.round(100 * share)).join('/'),
     ]),
   };
-  const [rival] = strategies
-    .filter(({ strategy }) => strategy !== baseline)
-    .sort((one, other) => other.requests - one.requests);
-  const shown = strategies.filter(
-    ({ strategy }) =>
-      strategy === baseline || strategy === (winners.find((name) => name !== baseline) ?? rival?.strategy),
-  );
+  const shown = shownOf(result);
   const breakDown = (part: 'servers' | 'paths', title: string, heading: string): Table => ({
     title,
     header: [heading, 'candidate', 'requests', ...figureHeads],

@@ -1,8 +1,10 @@
-/** The sentences of `balance compare --backend`: the outcome, its reasons, and what limits it. */
+/** The sentences of `balance compare`: the outcome, its reasons, and what limits it. */
 import { whole } from '#rendering/figures.js';
+import { keepaliveByDefault } from '../nginx/candidate.js';
 import type { Doubt, OwnResult } from '../own-result.js';
+import type { PathCheck } from '../replay/check-statuses.js';
 import type { StrategyRow } from '../rows.js';
-import { describeGains, describeMargins, describeOpenQuestion, list, ms, percent } from './sentences.js';
+import { describeGains, describeMainGain, describeMargins, describeOpenQuestion, list, ms, percent } from './sentences.js';
 
 export interface Verdict {
   readonly headline: string;
@@ -13,15 +15,18 @@ export interface Verdict {
 
 export function describeVerdict(result: OwnResult): Verdict {
   const { outcome, winners, doubts, strategies, baseline, by } = result;
-  const at = `at ${whole(result.rate)} requests/s`;
+  const at = `at ${describeRate(result.rate, result)}`;
   const [best, usual] = [winners[0], baseline].map((name) =>
     strategies.find(({ strategy }) => strategy === name),
   );
   if (outcome === 'unknown' || usual === undefined)
     return {
-      headline: '? Unknown: this run cannot tell which candidate is best, and advises none.',
+      headline:
+        doubts[0]?.code === 'replay-differs'
+          ? '? Unknown: the replay does not resemble your log, so nothing was compared.'
+          : '? Unknown: this run cannot tell which candidate is best, and advises none.',
       gains: [],
-      reasons: doubts.map((doubt) => describeDoubt(doubt, result)),
+      reasons: [...doubts.map((doubt) => describeDoubt(doubt, result)), ...describeOverload(result)],
     };
   const worse = strategies.filter(({ duel }) => duel?.standing === 'worse').map(({ strategy }) => strategy);
   if (best === undefined)
@@ -31,6 +36,7 @@ export function describeVerdict(result: OwnResult): Verdict {
       reasons: [
         `No candidate gains more than ${describeMargins(usual)}.`,
         ...(worse.length > 0 ? [`Clearly worse: ${list.format(worse)}.`] : []),
+        ...describeOverload(result),
         'Another --rate or other requests can give another result.',
       ],
     };
@@ -40,19 +46,48 @@ export function describeVerdict(result: OwnResult): Verdict {
       gains: strategies.flatMap(({ strategy, duel }) =>
         duel === undefined ? [] : `${strategy}: ${describeGains(duel, by).join('; ')}`,
       ),
-      reasons: [],
+      reasons: describeOverload(result),
     };
   const others = winners.slice(1);
   return {
-    headline: `✓ Better: use ${best.strategy}. It beats ${baseline} ${at}.`,
+    headline: `✓ Better: use ${best.strategy}. ${describeMainGain(best.duel, by)}`,
     gains: describeGains(best.duel, by),
     reasons: [
+      `Measured against ${baseline} ${at}.`,
+      ...describeOverload(result),
       ...explain(best, usual),
       ...(others.length > 0
         ? [`Also better than ${baseline}, and not clearly behind: ${list.format(others)}.`]
         : []),
     ],
   };
+}
+
+/** Such as `195 requests/s, 1.5 times the rate of your log`. */
+function describeRate(rate: number, { logRate }: OwnResult): string {
+  const digits = (value: number): string => (value >= 10 ? whole(value) : String(Number(value.toPrecision(2))));
+  return `${digits(rate)} requests/s${logRate === undefined ? '' : `, ${digits(rate / logRate)} times the mean rate of your log`}`;
+}
+
+function describeOverload(result: OwnResult): string[] {
+  return result.overloaded.map(
+    ({ server, rate, capacity }) =>
+      `${server} is overloaded under ${result.baseline}: it gets ${whole(rate)} requests/s, and can serve ${whole(capacity)}. ` +
+      `Its queue grows for as long as the load lasts, so short blocks understate the harm. That begins at about ${describeRate((result.rate * capacity) / rate, result)}.`,
+  );
+}
+
+function describeDifference({ path, logged, replayed, checked, differing }: PathCheck): string {
+  const skip = `--skip '${path.replace(/^\S+ /, '')}'`;
+  const remedies: [RegExp, string][] = [
+    [/^40[13]$/, "A log has no credentials: give --header 'Cookie: …' or --header 'Authorization: …'"],
+    [/^3/, "Give the whole site as --candidate, or the --header that the servers expect: 'X-Forwarded-Proto: https', Host, or the Cookie of a log-in"],
+    [/^404$/, "Check that the servers have the log's data and the right --header 'Host: …'. If nginx serves the path, give the whole site as --candidate"],
+    [/^4(?!29)/, "A log has no headers and no bodies: check --header 'Host: …'"],
+    [/^2/, 'The site may have rejected these requests before they reached the servers: check the --candidate'],
+  ];
+  const remedy = remedies.find(([pattern]) => pattern.test(String(replayed)))?.[1] ?? 'Check the log of the servers, and --timeout';
+  return `${path} has status ${logged} in the log, but gets ${replayed === 0 ? 'no response' : replayed} in the replay (${differing} of ${checked} requests). ${remedy}. Or leave it out with ${skip}.`;
 }
 
 /** Names the server that the winner relieves most, if it relieves a server. */
@@ -74,6 +109,8 @@ function describeDoubt(doubt: Doubt, { strategies, baseline, tookSeconds }: OwnR
   const longer = `--duration ${Math.max(3, Math.ceil(tookSeconds / 20))}m`;
   const question = describeOpenQuestion(strategies, baseline) ?? '';
   switch (doubt.code) {
+    case 'replay-differs':
+      return describeDifference(doubt);
     case 'server-fails':
       return `${doubt.server} gave no correct response through nginx (${doubt.error}). ${adviseOn(doubt.error)}`;
     case 'server-died':
@@ -105,16 +142,9 @@ function adviseOn(error: string): string {
 }
 
 /** What a reader must know beside the outcome. */
-export function describeNotes({
-  strategies,
-  winners,
-  baseline,
-  lowered,
-  rate,
-  lateShare,
-  doubts,
-}: OwnResult): string[] {
-  const notes: string[] = [];
+export function describeNotes(result: OwnResult): string[] {
+  const { strategies, winners, baseline, lowered, rate, lateShare, doubts } = result;
+  const notes = describeLimits(result);
   const advised = strategies.find(({ strategy }) => strategy === (winners[0] ?? baseline));
   for (const [index, { name }] of (advised?.paths ?? []).entries()) {
     const rows = strategies.flatMap(({ paths }) => paths[index] ?? []).filter(({ requests }) => requests > 0);
@@ -146,4 +176,20 @@ export function describeNotes({
       `This machine was busy: ${percent(lateShare)} of the requests were sent over 10 ms late. The intervals include that noise.`,
     );
   return notes;
+}
+
+/** What the advice takes for granted. */
+function describeLimits({ servers, strategies, winners, baseline, needsNginx, nginxVersion, coveredShare = 1 }: OwnResult): string[] {
+  const rough = servers.filter(({ isRepeatable, error }) => !isRepeatable && error === undefined).map(({ name }) => name);
+  const sticks = (name: string | undefined): boolean =>
+    /^\s*(?:ip_hash|sticky|hash (?!\$request_uri))/m.test(strategies.find(({ strategy }) => strategy === name)?.nginxConfig ?? '');
+  return [
+    winners.length > 0 && sticks(baseline) && !sticks(winners[0]) &&
+      `${baseline} keeps each client at one server, and ${winners[0]} does not. Change it only if the servers share their sessions.`,
+    needsNginx === keepaliveByDefault &&
+      `This nginx, ${nginxVersion}, keeps its connections to the servers open by default. Before ${keepaliveByDefault}, your configuration opens one for each request, so measure with the version that you run.`,
+    rough.length > 0 &&
+      `This run cannot tell the capacity of ${list.format(rough)} within 15 %. A quieter machine or a longer --duration may help, and --weights replaces the measured weights.`,
+    coveredShare < 1 && `The blocks have replayed ${percent(coveredShare)} of the log's time. A higher --speed or more --rounds cover more.`,
+  ].filter((note) => note !== false);
 }

@@ -1,42 +1,64 @@
-import { percentileCurve } from '#load/report/load-html.js';
-import { renderPlot } from '#load/report/svg-plot.js';
 import { Histogram } from '#protocols/histogram.js';
-import { blocksOf, type Round } from '../rule/judge.js';
-import type { MeasuredBlock, Slice } from '../send-block.js';
+import { escapeHtml } from '#rendering/escape-html.js';
+import { whole } from '#rendering/figures.js';
+import type { OwnResult } from '../own-result.js';
+import type { StrategyRow } from '../rows.js';
+import type { MeasuredBlock } from '../send-block.js';
+import { ms, percent } from './sentences.js';
 
 export function histogramOf(blocks: readonly MeasuredBlock[]): Histogram {
   const histogram = new Histogram();
-  for (const { latenciesMs } of blocks)
-    for (const latencyMs of latenciesMs) histogram.record(1_000 * latencyMs);
+  for (const { latenciesMs } of blocks) for (const latencyMs of latenciesMs) histogram.record(1_000 * latencyMs);
   return histogram;
 }
 
-/** Latency and errors over time, with a line for each block, and the percentiles. A candidate has one colour in all plots. */
-export function renderRacePlots(
-  rounds: readonly Round<MeasuredBlock>[],
-  names: readonly string[],
-  beganAtMs: number,
-): string[] {
-  const overTime = (
-    title: string,
-    yLabel: string,
-    yScale: 'log' | 'linear',
-    pick: (slice: Slice) => number,
-  ): string => {
-    const lines = names.map((name) => {
-      const parts = blocksOf(rounds, name).map(({ slices }) =>
-        slices.map((slice) => [(slice.atMs - beganAtMs) / 1_000, pick(slice)] as const),
-      );
-      return { name, points: parts.flat(), parts };
-    });
-    return renderPlot({ title, lines, xLabel: 'second of the run', yLabel, yScale });
-  };
-  const hasErrors = rounds.some((round) => [...round.values()].some(({ errors }) => errors > 0));
-  return [
-    overTime('Latency over time: the mean of each quarter second', 'ms', 'log', ({ meanMs }) => meanMs),
-    ...(hasErrors
-      ? [overTime('Errors over time', 'errors in a quarter second', 'linear', ({ errors }) => errors)]
-      : []),
-    percentileCurve(names.map((name) => ({ name, histogram: histogramOf(blocksOf(rounds, name)) }))),
-  ];
+export const serversStyle = `
+.servers { display: grid; grid-template-columns: minmax(6rem, max-content) 3fr 2fr; gap: 0.55rem 1.4rem; align-items: center; margin: 0.8rem 0; padding: 1rem 1.2rem 1.3rem; background: var(--card); border: 1px solid var(--rule); border-radius: 0.5rem; font-size: 0.9rem; }
+.servers h3 { grid-column: 1 / -1; margin-top: 0.5rem; padding-top: 0.6rem; border-top: 1px solid var(--rule); font-size: 1.05rem; }
+.servers h3 span { margin-left: 0.5rem; color: var(--muted); font-size: 0.9rem; font-weight: 400; }
+.servers code { overflow-wrap: anywhere; }
+.track { position: relative; height: 1.5rem; margin-right: 9.5rem; color: var(--success); }
+.track + .track { margin-right: 5rem; } .track.bad { color: var(--failure); }
+.track > * { position: absolute; top: 0; height: 100%; }
+.track .room { background: var(--shade); border-right: 2px solid var(--ink); }
+.track .limit { border-right: 2px solid var(--ink); }
+.track .bar { top: 18%; height: 64%; min-width: 2px; background: currentColor; }
+.track span { padding-left: 0.5rem; line-height: 1.5rem; white-space: nowrap; color: var(--ink); }
+.track.bad span { color: inherit; font-weight: 700; }
+@media (max-width: 44rem) { .servers { grid-template-columns: 1fr; } .servers > .dim { display: none; } }
+`;
+
+/** For each candidate and server, the load against the capacity, and the latency that follows from it. */
+export function renderServers({ servers, rate }: OwnResult, shown: readonly StrategyRow[], baseline: string): string {
+  const loads = shown.flatMap((row) => row.servers.map(({ share }) => share * rate));
+  const known = servers.map(({ capacity, isAtCeiling }) => (isAtCeiling ? undefined : capacity));
+  const maxRate = Math.max(1, ...loads, ...known.map((capacity) => capacity ?? 0));
+  const maxMs = Math.max(0.1, ...shown.flatMap((row) => row.servers.map(({ meanMs }) => meanMs)));
+  const width = (share: number): string => `${(100 * share).toFixed(1)}%`;
+  const track = (isBad: boolean, value: number, label: string, limit?: number): string =>
+    [
+      `<div class="track${isBad ? ' bad' : ''}">`,
+      limit === undefined ? '' : `<i class="room" style="width:${width(limit)}"></i>`,
+      `<i class="bar" style="width:${width(value)}"></i>`,
+      limit === undefined ? '' : `<i class="limit" style="width:${width(limit)}"></i>`,
+      `<span style="left:${width(Math.max(value, limit ?? 0))}">${label}</span></div>`,
+    ].join('');
+  const cells = shown.flatMap((row) => [
+    `<h3>${escapeHtml(row.strategy)}<span>${row.strategy === baseline ? 'the baseline, ' : ''}mean ${ms(row.meanMs)} ms</span></h3>`,
+    ...row.servers.flatMap(({ name, share, meanMs, errors, requests }, index) => {
+      const [load, capacity] = [share * rate, known[index]];
+      const isOver = load > (servers[index]?.capacityRange?.max ?? capacity ?? Infinity);
+      const isFailing = errors > 0.01 * requests;
+      const ofCapacity = capacity === undefined ? '' : ` of ${whole(capacity)}${isOver ? ': overloaded' : ''}`;
+      const latency = requests === 0 ? '' : `${ms(meanMs)} ms${isFailing ? `, ${percent(errors / requests)} fail` : ''}`;
+      return [
+        `<code>${escapeHtml(name)}</code>`,
+        track(isOver, load / maxRate, whole(load) + ofCapacity, capacity && capacity / maxRate),
+        track(isOver || isFailing, meanMs / maxMs, latency),
+      ];
+    }),
+  ]);
+  const loadHead = known.some(Boolean) ? 'requests/s that it gets, of those that it can serve' : 'requests/s that it gets';
+  const heads = ['server', loadHead, 'mean latency'].map((head) => `<span class="dim">${head}</span>`);
+  return ['<div class="servers">', ...heads, ...cells, '</div>'].join('\n');
 }

@@ -43,11 +43,19 @@ export function describeGains({ gains }: Duel, by: FigureName): string[] {
   return names.map((name) => {
     const gain = gains[name];
     const sign = clearSignOf(name, gain);
+    const isLarge = Math.abs(gain.rival - gain.candidate) > marginOf(name, gain.rival);
     const remark =
-      sign < 0 ? ', which is worse' : sign > 0 || !isInformative(gain) ? '' : ', no clear difference';
+      sign < 0 ? ', which is worse' : sign > 0 || !isInformative(gain) ? '' : isLarge ? ', not proven in this run' : ', no clear difference';
     const figures = `${withUnit(name, gain.candidate)} instead of ${withUnit(name, gain.rival)}`;
     return `${figureLabels[name]} ${figures} (${describeInterval(name, gain)}${remark})`;
   });
+}
+
+/** The first figure with a clear gain, such as `Mean latency falls from 250 to 63.0 ms.` */
+export function describeMainGain({ gains }: Duel, by: FigureName): string {
+  const name = orderOf(by).find((one) => clearSignOf(one, gains[one]) > 0) ?? by;
+  const subject = { errors: 'Errors fall', mean: 'Mean latency falls', p99: 'The p99 latency falls' }[name];
+  return `${subject} from ${amount(name, gains[name].rival)} to ${withUnit(name, gains[name].candidate)}.`;
 }
 
 /** Such as `0.2 points of errors, 2.0 ms of mean latency, or 9.5 ms of p99 latency`. */

@@ -2,7 +2,7 @@
 import { median } from '#load/median.js';
 import { criticalValue } from './student.js';
 
-/** In the order in which they decide, unless the user puts another figure first. */
+/** In the order in which they decide, unless the user puts the p99 before the mean. */
 export const figureNames = ['errors', 'mean', 'p99'] as const;
 export type FigureName = (typeof figureNames)[number];
 /** `errors` is a share of the requests. The latencies are in milliseconds. */

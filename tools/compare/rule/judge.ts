@@ -70,8 +70,9 @@ function signOf(name: FigureName, rival: number, candidate: number): number {
   return Math.abs(rival - candidate) > marginOf(name, rival) ? Math.sign(rival - candidate) : 0;
 }
 
+/** Errors always come first, because a candidate that fails its slow requests would look fast. */
 export function orderOf(by: FigureName): FigureName[] {
-  return [by, ...figureNames.filter((name) => name !== by)];
+  return [...new Set(['errors', by, ...figureNames] as const)];
 }
 
 /** Returns the sign of the first figure that differs by more than its margin, with or without proof. */
@@ -100,7 +101,9 @@ function duelOf([rival, candidate]: [Block[], Block[]], by: FigureName, challeng
   const proven = first(order.map((name) => clearSignOf(name, gains[name])));
   const duel = { rounds: rival.length, gains };
   // A clear figure does not decide while a figure of higher rank points the other way.
-  if (proven !== 0 && proven === leaning) return { ...duel, standing: proven > 0 ? 'better' : 'worse' };
+  // And the side that surely fails more does not win, however small the difference.
+  const failsMore = proven > 0 ? gains.errors.high < 0 || gains.errors.candidate === 1 : gains.errors.low > 0 || gains.errors.rival === 1;
+  if (proven !== 0 && proven === leaning && !failsMore) return { ...duel, standing: proven > 0 ? 'better' : 'worse' };
   const isLevel = rival.length > 1 && order.every((name) => isWithinMargin(name, gains[name]));
   return { ...duel, standing: isLevel ? 'level' : 'open' };
 }

@@ -17,11 +17,12 @@ export function newRequestMaker(
   const mix = { weights, clients, ...(hotClientShare !== undefined && { hotClientShare }) };
   const pick = newPicker(mix, plan.seed);
   return (number, dueMs, takenUpMs) => {
-    const { kind, client, choice } = pick(number);
+    const picked = pick(number);
+    const { kind, choice } = plan.sequence?.[number % plan.sequence.length] ?? picked;
     return {
       number,
       kind,
-      client,
+      client: picked.client,
       choice,
       dueMs,
       takenUpMs,
@@ -50,6 +51,7 @@ export class RunSchedule {
 
   /** Infinity after the last request. The numbers of successive calls must not decrease. */
   dueMs(number: number): number {
+    if (this.loop.timesMs !== undefined) return this.loop.timesMs[number] ?? Infinity;
     const place = this.loop.arrivals === 'random' ? this.randomPlace(number) : number;
     if (place >= this.schedule.total) return Infinity;
     const dueMs = this.schedule.dueMs(place) - this.plan.warmUpMs;

@@ -31,6 +31,9 @@ export function toKinds(
   headers: readonly string[],
   isTyped = false,
 ): RequestKind[] {
+  // An address that has also worked does not need to fail.
+  const expectedOf = (all: number[]): number[] =>
+    all.some((status) => status < 500) ? all.filter((status) => status < 500) : all;
   // A log has no cookies, so the replay of an address may get any status that the address has had.
   const statuses = new Map<string, Set<number>>();
   const keyOf = ({ method, path }: ParsedRequest): string => `${method} ${path}`;
@@ -47,16 +50,16 @@ export function toKinds(
     paths: [],
     headers,
     expected: successfulStatuses,
-    recorded: members.map((request) => ({
+    recorded: members.map(({ logged: _, ...request }) => ({
       ...request,
       headers: (request.headers ?? []).filter((line) => !replaced.has(nameOf(line))),
-      statuses: [...(statuses.get(keyOf(request)) ?? [])],
+      statuses: expectedOf([...(statuses.get(keyOf(request)) ?? [])]),
     })),
   }));
 }
 
 /** Returns the groups, the largest first. Rare groups move up one segment at a time. */
-function groupRequests(requests: readonly ParsedRequest[], isTyped: boolean): [string, ParsedRequest[]][] {
+export function groupRequests(requests: readonly ParsedRequest[], isTyped: boolean): [string, ParsedRequest[]][] {
   const groupBy = (names: readonly string[]): [string, ParsedRequest[]][] => {
     const groups = new Map<string, ParsedRequest[]>();
     for (const [index, request] of requests.entries()) {

@@ -1,7 +1,13 @@
 /** Turns the options of `balance compare` into the plan of a comparison on the user's servers. */
 import { shellWord } from '#bootstrap/shared/shell-word.mjs';
 import { Failure } from '#client/failure.js';
-import { canDerive, mainLocationOf, ownStrategies, type Candidate, type OwnStrategy } from '#compare/nginx/candidate.js';
+import {
+  canDerive,
+  mainLocationOf,
+  ownStrategies,
+  type Candidate,
+  type OwnStrategy,
+} from '#compare/nginx/candidate.js';
 import { confineCandidate, needsClients, workersOf } from '#compare/nginx/harness.js';
 import { readUserConfig, toCandidates, type UserConfig } from '#compare/nginx/read-candidates.js';
 import { findLogFormats } from '#compare/nginx/site.js';
@@ -77,16 +83,25 @@ export async function planOwnServers(options: OwnServersOptions): Promise<OwnPla
     isInsecure: options.insecure === true,
   });
   if (weights !== undefined && weights.length !== servers.length)
-    throw new Failure(`--weights needs one number for each of the ${servers.length} servers, in their order.`);
-  const usualHost = host ?? base.entry.host ?? backends[0]?.host ?? servers[0]?.name.replace(/^unix:.*/, 'localhost');
+    throw new Failure(
+      `--weights needs one number for each of the ${servers.length} servers, in their order.`,
+    );
+  const usualHost =
+    host ?? base.entry.host ?? backends[0]?.host ?? servers[0]?.name.replace(/^unix:.*/, 'localhost');
   const hasClients = own.some(needsClients);
   const requests = (file?.requests ?? typedRequests(options.get, base)).map((request) => {
     const { host: loggedHost = usualHost, client } = request.logged ?? {};
-    const defaults = [`Host: ${base.site.isPiece ? usualHost : loggedHost}`, ...(hasClients && client ? [`X-Forwarded-For: ${client}`] : [])];
+    const defaults = [
+      `Host: ${base.site.isPiece ? usualHost : loggedHost}`,
+      ...(hasClients && client ? [`X-Forwarded-For: ${client}`] : []),
+    ];
     // Of the lines with one name, only those of the first list count.
     const lists = [headers, request.headers ?? [], defaults];
     const nameOfLine = (line: string): string => line.slice(0, line.indexOf(':')).toLowerCase();
-    const lines = lists.reduce((all, more) => [...all, ...more.filter((line) => !all.map(nameOfLine).includes(nameOfLine(line)))]);
+    const lines = lists.reduce((all, more) => [
+      ...all,
+      ...more.filter((line) => !all.map(nameOfLine).includes(nameOfLine(line))),
+    ]);
     return { ...request, headers: lines };
   });
   const nginxVersion = findNginxVersion();
@@ -99,7 +114,11 @@ export async function planOwnServers(options: OwnServersOptions): Promise<OwnPla
     timeoutMs: options.timeout ?? defaultTimeoutMs,
     budgetMs: duration === undefined ? defaultBudgetMs : 1_000 * duration,
     warmUpMs: warmUp === undefined ? undefined : 1_000 * warmUp,
-    inputs: [...own.flatMap((one) => describeSite(one, usualHost)), ...remarks, ...(file ? [describeRequests(file.counts)] : [])],
+    inputs: [
+      ...own.flatMap((one) => describeSite(one, usualHost)),
+      ...remarks,
+      ...(file ? [describeRequests(file.counts)] : []),
+    ],
   };
 }
 
@@ -131,11 +150,14 @@ function describeSite(candidate: Candidate, host = ''): string[] {
   const { influential, incidental } = confineCandidate(candidate).dropped;
   const process = site.main.map(nameOf).filter((one) => !/^(?:events|worker_processes)$/.test(one));
   const listed = (names: Iterable<string>): string => [...new Set(names)].join(', ').replace(/\p{C}/gu, '?');
-  const way = site.isPiece ? '' : `, entered as ${entry.isTls ? 'https' : 'http'}://${host.replace(/:\d+$/, '')}:${entry.port}`;
-  const rest = listed([...process, ...incidental]);
+  const way = site.isPiece
+    ? ''
+    : `, entered as ${entry.isTls ? 'https' : 'http'}://${host.replace(/:\d+$/, '')}:${entry.port}`;
+  const rest = listed([...process, ...incidental].filter((one) => !/^(?:listen|log_format)$/.test(one)));
   return [
     `${name}: upstream ${upstreamName}${way}, with worker_processes ${workersOf(candidate)}.`,
-    influential.size > 0 && `Not in force, although they may change what the servers get: ${listed(influential)}.`,
+    influential.size > 0 &&
+      `Not in force, although they may change what the servers get: ${listed(influential)}.`,
     rest !== '' && `Not needed for the comparison: ${rest}.`,
   ].filter((sentence) => sentence !== false);
 }
@@ -164,7 +186,9 @@ function readStrategies(
   const names = splitList(text).map((typed) => {
     const name = findName(typed, ownStrategies);
     if (name === undefined)
-      throw new Failure(`On your own servers, --strategies takes all, or a list of ${ownStrategies.join(', ')}.`);
+      throw new Failure(
+        `On your own servers, --strategies takes all, or a list of ${ownStrategies.join(', ')}.`,
+      );
     if (!isPossible(name))
       throw new Failure(`${name} needs a newer nginx, or does not work with this upstream.`);
     return name;

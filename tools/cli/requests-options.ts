@@ -20,14 +20,21 @@ export function newRequestsOptions(conflicts: string[]): Option[] {
       '--requests <file>',
       'requests to send: an access log (also gzip or zstd), a list of paths, or JSON lines; - for standard input',
     ).conflicts(conflicts),
-    new Option('--log-format <format>', `the text of nginx's log_format, or ${names} (default: the first that fits)`),
+    new Option(
+      '--log-format <format>',
+      `the text of nginx's log_format, or ${names} (default: the first that fits)`,
+    ),
     new Option('--only <path...>', 'send only the requests of --requests whose paths begin like this'),
     new Option('--skip <path...>', 'leave out the requests of --requests whose paths begin like this'),
-    new Option('--allow-writes', 'also send the requests of --requests that may write, such as POST and DELETE'),
+    new Option(
+      '--allow-writes',
+      'also send the requests of --requests that may write, such as POST and DELETE',
+    ),
   ];
 }
 
 export function requireRequestsFile(options: RequestsOptions): void {
   const stray = newRequestsOptions([]).find((option) => option.attributeName() in options);
-  if (options.requests === undefined && stray !== undefined) throw new Failure(`${stray.long} needs --requests.`);
+  if (options.requests === undefined && stray !== undefined)
+    throw new Failure(`${stray.long} needs --requests.`);
 }

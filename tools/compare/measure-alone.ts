@@ -1,17 +1,18 @@
 /** Measures each server alone, and derives the weights and the rate of a comparison. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { median } from '#load/median.js';
 import type { OwnServer } from './nginx/candidate.js';
 import { sum } from './rule/figures.js';
 import type { NginxBlock } from './test-bed.js';
 
 export interface AloneResult extends OwnServer {
-  /** Mean latency of one request at a time. */
+  /** Median latency of one request at a time. */
   readonly latencyMs: number;
   /** Responses per second. */
   readonly capacity: number;
   /** True if the search ended before the server was full, so the capacity is only a lower bound. */
   readonly isAtCeiling: boolean;
-  /** The range in which a repetition would end. Absent if the capacity could not be measured repeatedly. */
+  /** The lowest and the highest result of the long probes, if there were several. */
   readonly capacityRange?: { readonly min: number; readonly max: number };
   /** False if the capacity is only a rough figure, which another run may miss by more than 15 %. */
   readonly isRepeatable: boolean;
@@ -20,7 +21,12 @@ export interface AloneResult extends OwnServer {
 }
 
 /** Sends a closed loop to one server. */
-export type Probe = (server: OwnServer, connections: number, durationMs: number, warmUpMs?: number) => Promise<NginxBlock>;
+export type Probe = (
+  server: OwnServer,
+  connections: number,
+  durationMs: number,
+  warmUpMs?: number,
+) => Promise<NginxBlock>;
 
 export interface SearchLimits {
   /** No probe sends more requests per second. */
@@ -35,8 +41,8 @@ const maxProbeConnections = 1_024;
 const connectionFactor = 4;
 /** A step that gains less than this factor has mostly lengthened the queue. */
 const minGain = 2;
-/** A full server is watched in probes of `windows` windows, until the mean of the windows has this standard error. */
-const steady = { windows: 3, minWindowMs: 500, minProbes: 2, maxProbes: 5, maxError: 0.04 } as const;
+/** A full server gets long probes, until the standard error of their mean is at most the share `maxError` of it. */
+const steady = { warmUpMs: 400, minLengthMs: 2_000, maxProbes: 5, maxError: 0.04 } as const;
 /** A server was not full yet if twice the connections gain this factor. */
 const minLateGain = 1.25;
 const maxOverloadShare = 0.05;
@@ -50,8 +56,8 @@ const minWeightRatio = { ofCapacities: 1.4, ofLatencies: 2 } as const;
 const maxWeight = 100;
 /** Above this share of the sum of the capacities, queues grow under every strategy. */
 const maxUtilization = 0.75;
-/** A capacity is an estimate, so the weakest server must get somewhat more before it surely has a queue. */
-const overfill = 1.2;
+/** A capacity is an estimate, so the weakest server must get clearly more before a short block shows its queue. */
+const overfill = 1.5;
 
 /**
  * Returns the first block with a correct response, or else a description of the failure.
@@ -120,7 +126,7 @@ async function* searchCapacity(
     light.push(block);
     yield;
   }
-  const latencyMs = Math.min(...light.map(({ total }) => total.meanMs));
+  const latencyMs = Math.min(...light.map(({ total }) => median(total.latenciesMs)));
   const durationMs = Math.max(minDurationMs, 2.5 * latencyMs);
   const rateOf = (block: NginxBlock, count: number): number => {
     const rate = estimateRate(block, count);
@@ -147,11 +153,19 @@ async function* searchCapacity(
     capacity = Math.max(capacity, ...blocks.map((block) => rateOf(block, connections)));
     if (isFull && capacity < ceiling) {
       const rough = { ...server, latencyMs, capacity, isAtCeiling: false, isRepeatable: false };
-      return blocks.some(isRejecting) ? rough : yield* watchFull(rough, probe, connections / 2, { ceiling, untilMs });
+      return blocks.some(isRejecting)
+        ? rough
+        : yield* watchFull(rough, probe, connections / 2, { ceiling, untilMs });
     }
     connections *= connectionFactor;
   }
-  return { ...server, latencyMs, capacity: Math.min(capacity, ceiling), isAtCeiling: true, isRepeatable: true };
+  return {
+    ...server,
+    latencyMs,
+    capacity: Math.min(capacity, ceiling),
+    isAtCeiling: true,
+    isRepeatable: true,
+  };
 }
 
 /** Counts the responses of a server that always has a queue. The short probes of the search are too noisy for that. */
@@ -161,26 +175,31 @@ async function* watchFull(
   firstConnections: number,
   { ceiling, untilMs }: SearchLimits,
 ): AsyncGenerator<undefined, AloneResult> {
-  const windowMs = Math.max(steady.minWindowMs, 3 * rough.latencyMs);
-  const meanOf = (values: readonly number[]): number => sum(values) / values.length;
+  const warmUpMs = Math.max(steady.warmUpMs, 2 * rough.latencyMs);
+  const lengthMs = Math.max(steady.minLengthMs, 10 * rough.latencyMs);
   let [result, connections] = [rough, firstConnections];
   let rates: number[] = [];
-  for (let probes = 0; probes < steady.maxProbes && !result.isRepeatable && performance.now() < untilMs; probes++) {
-    const block = await probe(rough, connections, steady.windows * windowMs, windowMs);
+  for (
+    let probes = 0;
+    probes < steady.maxProbes && !result.isRepeatable && performance.now() < untilMs;
+    probes++
+  ) {
+    const block = await probe(rough, connections, lengthMs, warmUpMs);
     yield;
-    if (isRejecting(block)) break;
-    const byWindow = Map.groupBy(block.successesMs, (atMs) => Math.floor(atMs / windowMs));
-    const own = Array.from({ length: steady.windows }, (_, index) => (1_000 * (byWindow.get(index)?.length ?? 0)) / windowMs);
-    if (meanOf(own) > 0.95 * ceiling) return { ...rough, capacity: ceiling, isAtCeiling: true, isRepeatable: true };
-    // The first probe does not show by itself that it has filled the server.
-    const mayGain = rates.length === 0 || (rates.length === steady.windows && meanOf(own) > minLateGain * meanOf(rates));
-    rates = mayGain ? own : [...rates, ...own];
+    const rate = (1_000 * block.successesMs.filter((atMs) => atMs >= 0 && atMs < lengthMs).length) / lengthMs;
+    if (isRejecting(block) || rate === 0) break;
+    if (rate > 0.95 * ceiling) return { ...rough, capacity: ceiling, isAtCeiling: true, isRepeatable: true };
+    // A single probe does not show that it has filled the server.
+    const mayGain = rates.length === 0 || (rates.length === 1 && rate > minLateGain * sum(rates));
+    rates = mayGain ? [rate] : [...rates, rate];
     if (mayGain) connections = Math.min(maxProbeConnections, 2 * connections);
-    const capacity = Math.max(1, meanOf(rates));
-    const error = Math.sqrt(meanOf(rates.map((rate) => (rate - capacity) ** 2)) / (rates.length - 1));
-    const capacityRange = { min: Math.max(0, capacity - 2 * error), max: capacity + 2 * error };
-    const isRepeatable = rates.length >= steady.minProbes * steady.windows && error <= steady.maxError * capacity;
-    result = { ...rough, capacity, capacityRange, isRepeatable };
+    const capacity = sum(rates) / rates.length;
+    const error = Math.sqrt(
+      sum(rates.map((one) => (one - capacity) ** 2)) / (rates.length * (rates.length - 1)),
+    );
+    const capacityRange = { min: Math.min(...rates), max: Math.max(...rates) };
+    const isRepeatable = error <= steady.maxError * capacity;
+    result = { ...rough, capacity, ...(!mayGain && { capacityRange, isRepeatable }) };
   }
   return result;
 }

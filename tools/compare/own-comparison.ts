@@ -124,8 +124,14 @@ export class OwnComparison {
     // A mistake in a candidate shows before any server gets a request.
     for (const candidate of own) await bed.ask(candidate, undefined, async () => undefined);
     this.report('checking the routes and the statuses');
-    const limits = { rate: this.ceiling, concurrency: servers.length, untilMs: performance.now() + budgetMs / 20 };
-    const replay = await planReplay(this.options.requests, this.derive('retry'), bed, limits);
+    const limits = {
+      rate: this.ceiling,
+      concurrency: servers.length,
+      untilMs: performance.now() + budgetMs / 20,
+    };
+    // With retries, one failing server does not look like a difference from the log.
+    const checked = [{ ...this.derive('retry'), name: this.options.base.name }, ...own.slice(1)];
+    const replay = await planReplay(this.options.requests, checked, bed, limits);
     this.kinds = toKinds(replay.requests, [], isTyped);
     if (speed !== undefined) this.timeline = new Timeline(replay.requests, speed, seed);
     if (!replay.checks.some(({ differs }) => differs)) {
@@ -140,7 +146,9 @@ export class OwnComparison {
     return { ...found, ...(await this.compare()) };
   }
 
-  private async compare(): Promise<Omit<Measurements, 'beganAtMs' | 'replay' | 'kinds' | 'alone' | 'emptyVariables'>> {
+  private async compare(): Promise<
+    Omit<Measurements, 'beganAtMs' | 'replay' | 'kinds' | 'alone' | 'emptyVariables'>
+  > {
     const { budgetMs, by, seed, rounds, seconds } = this.options;
     const { beganAtMs, alone, timeline } = this;
     this.weights = this.options.weights ?? proposeWeights(alone);
@@ -266,9 +274,8 @@ export class OwnComparison {
 
   /** Sends a few requests twice, to the same servers. If that is faster, returns the time in which each address comes twice. */
   private async findCaches(rate: number): Promise<number | undefined> {
-    const addresses = new Set(
-      this.kinds.flatMap(({ recorded = [] }) => recorded.map(({ path }) => path)),
-    ).size;
+    const addresses = new Set(this.kinds.flatMap(({ recorded = [] }) => recorded.map(({ path }) => path)))
+      .size;
     if (addresses < 2 * this.options.servers.length) return undefined;
     this.report('looking for caches');
     const gentleRate = Math.min(rate / 2, 100);
@@ -295,7 +302,14 @@ export class OwnComparison {
     const fromMs = this.roundStartsMs[round - 1] ?? 0;
     this.roundStartsMs[round] = fromMs + 1_000 * seconds;
     const part = this.timeline?.cut(fromMs, warmUpMs, 1_000 * seconds);
-    const block = await this.sendAt(candidate, rate, 1_000 * seconds, this.options.seed + round, warmUpMs, part);
+    const block = await this.sendAt(
+      candidate,
+      rate,
+      1_000 * seconds,
+      this.options.seed + round,
+      warmUpMs,
+      part,
+    );
     const sent = rate * (seconds + warmUpMs / 1_000);
     for (const server of this.alone) {
       // A server may still work on requests that were given up. Its next response shows that its queue is gone.

@@ -34,7 +34,11 @@ export interface OwnResult
   readonly logRate: number | undefined;
   readonly speed: number | undefined;
   /** The servers that get more requests under the baseline than they can serve. `rate` is what they get. */
-  readonly overloaded: readonly { readonly server: string; readonly rate: number; readonly capacity: number }[];
+  readonly overloaded: readonly {
+    readonly server: string;
+    readonly rate: number;
+    readonly capacity: number;
+  }[];
   readonly baseline: string;
   readonly by: FigureName;
   readonly margins: typeof margins;
@@ -64,9 +68,14 @@ const maxErrorShare = 0.01;
 const noText: CandidateText = { nginxConfig: '', location: [], locationPath: '/', needsNginx: '' };
 
 /** @param fileRate the usable requests per second in the user's file */
-export function toOwnResult(measured: Measurements, options: OwnOptions, fileRate: number | undefined): OwnResult {
+export function toOwnResult(
+  measured: Measurements,
+  options: OwnOptions,
+  fileRate: number | undefined,
+): OwnResult {
   const { by, nginxVersion, base, own, speed, requests } = options;
-  const { alone, race, candidates, rate, lowered, weights, kinds, replay, coveredShare, emptyVariables } = measured;
+  const { alone, race, candidates, rate, lowered, weights, kinds, replay, coveredShare, emptyVariables } =
+    measured;
   const rounds = race?.rounds ?? [];
   const blocks = rounds.flatMap((round) => [...round.values()]);
   const lateShare =
@@ -99,7 +108,9 @@ export function toOwnResult(measured: Measurements, options: OwnOptions, fileRat
     coveredShare,
     overloaded: alone.flatMap(({ name: server, capacity, capacityRange, isAtCeiling }, index) => {
       const offered = rate * (shares[index]?.share ?? 0);
-      return isAtCeiling || offered <= (capacityRange?.max ?? capacity) ? [] : { server, rate: offered, capacity };
+      return isAtCeiling || offered <= (capacityRange?.max ?? capacity)
+        ? []
+        : { server, rate: offered, capacity };
     }),
     doubts,
     nginxVersion,

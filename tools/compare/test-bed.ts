@@ -54,12 +54,17 @@ export class TestBed {
     const block = await sendBlock({ ...target, ...load, timeoutMs, clients, workers: 1 });
     this.endedAtMs = performance.now();
     await this.cleanup.change(() => nginx.close());
-    for (const { errors } of block.servers.values()) for (const error of errors.keys()) this.seenErrors.add(error);
+    for (const { errors } of block.servers.values())
+      for (const error of errors.keys()) this.seenErrors.add(error);
     return { ...block, complaints: readComplaints(nginx.log).slice(0, maxComplaints) };
   }
 
   /** Runs an nginx for as long as `use` sends single requests. */
-  async ask<Result>(candidate: Candidate, only: Harness['only'], use: (ask: Ask) => Promise<Result>): Promise<Result> {
+  async ask<Result>(
+    candidate: Candidate,
+    only: Harness['only'],
+    use: (ask: Ask) => Promise<Result>,
+  ): Promise<Result> {
     const { nginx, port } = await this.start(candidate, only);
     using asker = newAsker(port, this.options.timeoutMs);
     const result = await use(asker.ask);
@@ -68,17 +73,31 @@ export class TestBed {
     return result;
   }
 
-  private async start(candidate: Candidate, only: Harness['only']): Promise<{ nginx: TemporaryNginx; port: number }> {
+  private async start(
+    candidate: Candidate,
+    only: Harness['only'],
+  ): Promise<{ nginx: TemporaryNginx; port: number }> {
     const { emptyVariables, options } = this;
     const [port = 0, healthPort = 0] = await findFreePorts(2);
-    const lines = renderHarness(candidate, { port, healthPort, hasClients: options.hasClients, only, emptyVariables });
+    const lines = renderHarness(candidate, {
+      port,
+      healthPort,
+      hasClients: options.hasClients,
+      only,
+      emptyVariables,
+    });
     const configuration = `${lines.map(({ text }) => text).join('\n')}\n`;
     const nginx = await this.cleanup.change(async () => (this.nginx = new TemporaryNginx(configuration)));
     if (await nginx.starts(healthPort)) return { nginx, port };
     await nginx.close();
-    const [, reason = nginx.log, line] = /\[emerg\](?: \d+#\d+:)? (.*?)(?: in \S*nginx\.conf:(\d+))?$/m.exec(nginx.log) ?? [];
+    const [, reason = nginx.log, line] =
+      /\[emerg\](?: \d+#\d+:)? (.*?)(?: in \S*nginx\.conf:(\d+))?$/m.exec(nginx.log) ?? [];
     const unknown = /^unknown "(\w+)" variable$/.exec(reason)?.[1];
-    if (unknown !== undefined && emptyVariables.push(unknown) <= maxEmptyVariables) return this.start(candidate, only);
-    throw new ConfigProblem(`with ${candidate.name}, nginx does not start: ${reason}`, lines[Number(line) - 1]?.place);
+    if (unknown !== undefined && emptyVariables.push(unknown) <= maxEmptyVariables)
+      return this.start(candidate, only);
+    throw new ConfigProblem(
+      `with ${candidate.name}, nginx does not start: ${reason}`,
+      lines[Number(line) - 1]?.place,
+    );
   }
 }

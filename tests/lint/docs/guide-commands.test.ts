@@ -23,7 +23,7 @@ const changesNoShop = [
   /^npx tristate (--kube \S+ )?(status|verify|members|doctor|stages|console|balance show|process list|fault points)\b/,
   /^npx tristate database( +#|$)/,
   // These start temporary shops, or need no shop.
-  /^npx tristate (run (?!watch)|balance compare --backend)|^npm run bench /,
+  /^npx tristate (run (?!watch)|balance compare --(backend|candidate))|^nginx -T |^npm run bench /,
   /^(export |\w+=\S+$|for .*; do$|done$|git pull$|npm config |micromamba create |wrk |k6 run )/,
   /^curl -H "[^"]+" \S+$|^\(umask 077; docker compose exec -T \S+ cat /,
 ];

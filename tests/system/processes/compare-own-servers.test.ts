@@ -91,7 +91,7 @@ test("a candidate beats the user's block on the user's log, and works in a confi
       result.nginxVersion,
       result.date.slice(0, 10),
       '--candidate',
-      'Latency over time',
+      'Why retry wins',
       'HEAD /old',
     ])
       expect(page).toContain(text);

@@ -8,8 +8,8 @@ import { repositoryRoot } from '#launcher/repository.js';
 
 /** A user's server, which only sleeps. Its fields can change while it runs. */
 export class OwnServer {
-  /** A number, or a function of the path. */
-  status: number | ((url: string) => number) = 200;
+  /** A number, or a function of the request. */
+  status: number | ((url: string, headers: IncomingHttpHeaders) => number) = 200;
   workers = 4;
   /** With more waiting requests, the server closes the connection of a new request. */
   maxWaiting = Infinity;
@@ -60,10 +60,10 @@ export class OwnServer {
     if (response === undefined) return;
     this.busy += 1;
     const { workMs, status } = this;
-    const { url } = response.req;
+    const { url, headers } = response.req;
     const respond = () => {
       if (this.stallMs() > 0) return void setTimeout(respond, this.stallMs());
-      response.writeHead(typeof status === 'number' ? status : status(url), this.headers).end('ok');
+      response.writeHead(typeof status === 'number' ? status : status(url, headers), this.headers).end('ok');
       this.busy -= 1;
       this.work();
     };

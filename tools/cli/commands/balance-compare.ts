@@ -56,10 +56,16 @@ Examples:
 function newOwnOptions(): Option[] {
   const option = (flags: string, text: string): Option => new Option(flags, text);
   return [
-    option('--backend <url>', "a server of your own; give it once for each server (default: the candidate's upstream)")
+    option(
+      '--backend <url>',
+      "a server of your own; give it once for each server (default: the candidate's upstream)",
+    )
       .argParser(repeatable)
       .conflicts(['scenario', 'events']),
-    option('--candidate <file>', 'your configuration, as the baseline: the output of `nginx -T`, or a file; can be repeated')
+    option(
+      '--candidate <file>',
+      'your configuration, as the baseline: the output of `nginx -T`, or a file; can be repeated',
+    )
       .argParser(repeatable)
       .conflicts(['scenario', 'events']),
     option('--upstream <name>', 'the upstream to compare, if the configuration has several'),
@@ -69,10 +75,7 @@ function newOwnOptions(): Option[] {
       .argParser(readSpeed)
       .conflicts(['rate', 'arrivals']),
     option('--diff <file>', 'file for the advised change, for `patch`'),
-    option(
-      '--by <figure>',
-      'the latency that decides after the errors (default: mean)',
-    ).choices(figureNames),
+    option('--by <figure>', 'the latency that decides after the errors (default: mean)').choices(figureNames),
     option('--duration <seconds>', `time limit (default: ${defaultBudgetMs / 1_000})`)
       .argParser(duration(10, 86_400, 's'))
       .conflicts('rounds'),
@@ -118,7 +121,8 @@ export function addCompare(balance: Command): void {
     'compare nginx configurations on your own servers, or the strategies of `lab balancing`',
   );
   for (const option of command.options) {
-    if (option.name() === 'rate') option.defaultValueDescription += ' for the lab; on your own servers, measured';
+    if (option.name() === 'rate')
+      option.defaultValueDescription += ' for the lab; on your own servers, measured';
     if (option.name() === 'strategies') shareStrategies(option, command);
   }
   for (const option of ownOptions) command.addOption(option);
@@ -131,7 +135,9 @@ function shareStrategies(option: Option, command: Command): void {
   option.description += `; on your own servers, of ${ownStrategies.join(', ')}`;
   option.defaultValueDescription += ' for the lab; on your own servers, as the measurements suggest';
   option.argParser((text, earlier) =>
-    argumentsOf(command).some((word) => /^--(?:backend|candidate)(?:=|$)/.test(word)) ? text : parseArg?.(text, earlier),
+    argumentsOf(command).some((word) => /^--(?:backend|candidate)(?:=|$)/.test(word))
+      ? text
+      : parseArg?.(text, earlier),
   );
 }
 

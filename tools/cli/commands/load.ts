@@ -52,8 +52,7 @@ export function addLoad(program: Command): void {
   for (const option of labOptions(loadParams, loadTexts.params)) command.addOption(option);
   command
     .option('--closed', 'closed loop: each of --connections clients sends its next request after a response')
-    .option('--get <path...>', 'paths to request instead of a scenario')
-  ;
+    .option('--get <path...>', 'paths to request instead of a scenario');
   for (const option of newRequestsOptions(['get', 'protocol', 'inCluster'])) command.addOption(option);
   command
     .addOption(

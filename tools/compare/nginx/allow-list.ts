@@ -91,7 +91,11 @@ class Confiner {
     const confined = servers.map((server) => {
       const flags = server === byDefault ? `default_server backlog=4096 ${reuses}` : '';
       const block = this.filter(server.block ?? [], rootOf(http, ''));
-      return { ...server, words: ['server'], block: [...parseConfig(`listen 127.0.0.1:${port} ${flags};`), ...block] };
+      return {
+        ...server,
+        words: ['server'],
+        block: [...parseConfig(`listen 127.0.0.1:${port} ${flags};`), ...block],
+      };
     });
     const kept = this.filter(settings, '');
     return { ...this.found, http: [...this.found.http, ...kept, ...confined] };
@@ -141,14 +145,20 @@ class Confiner {
     const [name = '', target = '', ...more] = pass.words;
     if (more.length > 0) throw new ConfigProblem('a semicolon is missing', pass.place);
     if (name !== 'proxy_pass')
-      return target.replace(/^uwsgi:\/\//, '').toLowerCase() === upstreamName.toLowerCase() ? pass : undefined;
+      return target.replace(/^uwsgi:\/\//, '').toLowerCase() === upstreamName.toLowerCase()
+        ? pass
+        : undefined;
     const pattern = `${scheme}://${upstreamName.replaceAll('.', '\\.')}(?:[/?].*)?`;
     if (!target.includes('$')) return new RegExp(`^${pattern}$`, 'i').test(target) ? pass : undefined;
     const { host } = targetOf(pass);
     if (!host.startsWith('$') && !upstreamName.toLowerCase().startsWith(host)) return undefined;
     // The address is known only at run time, so nginx checks it for each request.
     const [variable, capture] = [`$${ownPrefix}pass_${this.found.http.length}`, `${ownPrefix}address`];
-    const rows = [['volatile'], [`~*^(?<${capture}>${pattern})\\z`, `$${capture}`], ['default', `http://${elsewhere}`]];
+    const rows = [
+      ['volatile'],
+      [`~*^(?<${capture}>${pattern})\\z`, `$${capture}`],
+      ['default', `http://${elsewhere}`],
+    ];
     this.found.http.push({ words: ['map', target, variable], block: rows.map((words) => ({ words })) });
     return { ...pass, words: [name, variable] };
   }
@@ -166,7 +176,8 @@ function withOwnVariables(word: string, root: string): string {
 }
 
 function toTableRow({ words, block, place }: Directive): Directive {
-  if (block !== undefined || words[0] === 'include') throw new ConfigProblem('a table cannot contain this', place);
+  if (block !== undefined || words[0] === 'include')
+    throw new ConfigProblem('a table cannot contain this', place);
   return { words: words.map((word) => withOwnVariables(word, '')), place };
 }
 
@@ -179,14 +190,18 @@ function withoutServerErrors(errorPage: Directive): Directive[] {
 export const methodNames = ['least_conn', 'least_time', 'random', 'hash', 'ip_hash', 'sticky'];
 const inUpstream = anyOf(`${methodNames.join(' ')} keepalive(?:_requests|_time|_timeout)?`);
 const besideUpstream = anyOf('server zone resolver\\w* check\\w*');
-const serverParameter = /^(?:(?:weight|max_fails|max_conns)=\d+|(?:fail_timeout|route)=[\w.-]+|backup|down|drain)$/;
+const serverParameter =
+  /^(?:(?:weight|max_fails|max_conns)=\d+|(?:fail_timeout|route)=[\w.-]+|backup|down|drain)$/;
 
 /**
  * Returns the lines of an upstream but its zone. The baseline needs its way of balancing, so an unknown line is an error.
  *
  * @param addressOf returns the checked address for that of a `server` line
  */
-export function confineUpstream(upstream: Directive, addressOf: (typed: string) => string | undefined): Directive[] {
+export function confineUpstream(
+  upstream: Directive,
+  addressOf: (typed: string) => string | undefined,
+): Directive[] {
   return (upstream.block ?? []).flatMap((one) => {
     const [name = '', typed = '', ...rest] = one.words;
     if (one.block !== undefined || !(inUpstream.test(name) || besideUpstream.test(name)))

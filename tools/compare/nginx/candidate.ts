@@ -100,16 +100,24 @@ export function deriveCandidate(name: OwnStrategy, base: Candidate, tuning: Tuni
   return toCandidate({ ...base, name, files: applyEdits(base.files, edits) });
 }
 
-function editUpstream(base: Candidate, { method, hasWeights, retries }: Recipe, { servers, weights }: Tuning): Edit[] {
+function editUpstream(
+  base: Candidate,
+  { method, hasWeights, retries }: Recipe,
+  { servers, weights }: Tuning,
+): Edit[] {
   const { upstream, addresses, files } = base;
   const lines = named(upstream.block, 'server');
   const indexOf = ({ words }: Directive): number =>
     servers.findIndex(({ address }) => address === addresses.get(words[1] ?? ''));
   const tune = ([, typed = '', ...own]: readonly string[], index: number): string => {
-    const kept = own.filter((word) => !(retries ? /^(?:weight|max_fails|fail_timeout)=/ : /^weight=/).test(word));
+    const kept = own.filter(
+      (word) => !(retries ? /^(?:weight|max_fails|fail_timeout)=/ : /^weight=/).test(word),
+    );
     const weight = hasWeights && new Set(weights).size > 1 ? [`weight=${weights[index] ?? 1}`] : [];
     // A retried status counts as a failure, and by default a single failure takes the server out for 10 s.
-    return renderConfig([{ words: ['server', typed, ...weight, ...kept, ...(retries ? ['max_fails=0'] : [])] }]).join();
+    return renderConfig([
+      { words: ['server', typed, ...weight, ...kept, ...(retries ? ['max_fails=0'] : [])] },
+    ]).join();
   };
   const added = [
     // Without a zone, each worker of nginx would count only its own connections.
@@ -121,7 +129,9 @@ function editUpstream(base: Candidate, { method, hasWeights, retries }: Recipe, 
   ];
   return [
     ...insertAfter(files, upstream, added),
-    ...(upstream.block ?? []).filter((one) => methodNames.includes(nameOf(one))).flatMap((one) => remove(files, one)),
+    ...(upstream.block ?? [])
+      .filter((one) => methodNames.includes(nameOf(one)))
+      .flatMap((one) => remove(files, one)),
     ...lines.flatMap((line) => {
       const text = tune(line.words, indexOf(line));
       return line.words.includes('down') || text === renderConfig([line]).join() ? [] : replace(line, text);
@@ -132,7 +142,9 @@ function editUpstream(base: Candidate, { method, hasWeights, retries }: Recipe, 
 /** The zones of upstreams, limits and caches share their names. */
 function freeZoneName({ site, upstreamName }: Candidate): string {
   const taken = flatten([...site.main, ...site.http]).flatMap(({ words }) =>
-    words[0] === 'zone' ? words[1] : words.map((word) => /^(?:(?:keys_)?zone=|shared:)([^:]+)/.exec(word)?.[1]),
+    words[0] === 'zone'
+      ? words[1]
+      : words.map((word) => /^(?:(?:keys_)?zone=|shared:)([^:]+)/.exec(word)?.[1]),
   );
   return taken.includes(upstreamName) ? `${upstreamName}_upstream` : upstreamName;
 }
@@ -158,12 +170,16 @@ export function canDerive(name: OwnStrategy, { upstream, passes }: Candidate, ng
   const { method = '', rejectsBackup, retries }: Recipe = recipes[name];
   const hasBackup = flatten([upstream]).some(({ words }) => words.includes('backup'));
   const isProxy = passes.some(({ directive }) => nameOf(directive) === 'proxy_pass');
-  return !(rejectsBackup && hasBackup) && (isProxy || !retries) && isAtLeast(nginxVersion, versionFor(method));
+  return (
+    !(rejectsBackup && hasBackup) && (isProxy || !retries) && isAtLeast(nginxVersion, versionFor(method))
+  );
 }
 
 /** True if the upstream has no method and no weights. */
 export function isRoundRobin({ upstream }: Candidate): boolean {
-  return !flatten(upstream.block).some((one) => methodNames.includes(nameOf(one)) || /weight=/.test(one.words.join()));
+  return !flatten(upstream.block).some(
+    (one) => methodNames.includes(nameOf(one)) || /weight=/.test(one.words.join()),
+  );
 }
 
 const isAtLeast = (version: string, other: string): boolean =>
@@ -212,7 +228,9 @@ export function renderCandidate(candidate: Candidate, nginxVersion: string): Can
   return {
     nginxConfig,
     location,
-    locationPath: renderConfig([{ words: main?.words.slice(1) ?? ['/'] }]).join().slice(0, -1),
+    locationPath: renderConfig([{ words: main?.words.slice(1) ?? ['/'] }])
+      .join()
+      .slice(0, -1),
     needsNginx: usesNewDefaults && !isAtLeast(accepting, keepaliveByDefault) ? keepaliveByDefault : accepting,
   };
 }
@@ -221,5 +239,9 @@ export function renderCandidate(candidate: Candidate, nginxVersion: string): Can
 function statesKeepalive(candidate: Candidate): boolean {
   const lines = renderConfig(candidate.site.http).join('\n');
   const hasHeader = lacksConnectionHeader(candidate) || /proxy_set_header Connection /i.test(lines);
-  return named(candidate.upstream.block, 'keepalive').length > 0 && hasHeader && lines.includes('proxy_http_version');
+  return (
+    named(candidate.upstream.block, 'keepalive').length > 0 &&
+    hasHeader &&
+    lines.includes('proxy_http_version')
+  );
 }

@@ -83,12 +83,21 @@ function readTree(main: string, text: string): ConfigFiles {
     const places = [...folders.flatMap((folder) => (relative ? join(folder, relative) : [])), pattern];
     const filesAt = (place: string): string[] =>
       globSync(place).filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
-    return (places.filter(isAbsolute).map(filesAt).find((paths) => paths.length > 0) ?? []).sort();
+    return (
+      places
+        .filter(isAbsolute)
+        .map(filesAt)
+        .find((paths) => paths.length > 0) ?? []
+    ).sort();
   };
   return collect(main, (path) => (path === main ? text : readExactly(path)), find);
 }
 
-function collect(main: string, read: (path: string) => string, find: (pattern: string) => string[]): ConfigFiles {
+function collect(
+  main: string,
+  read: (path: string) => string,
+  find: (pattern: string) => string[],
+): ConfigFiles {
   const texts = new Map([[main, read(main)]]);
   const includes = new Map<string, string[]>();
   const remarks: string[] = [];

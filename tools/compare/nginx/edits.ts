@@ -23,18 +23,27 @@ export function remove({ texts }: ConfigFiles, { place }: Directive): Edit[] {
 }
 
 /** Inserts after a directive, or at the beginning of its block. */
-export function insertAfter({ texts }: ConfigFiles, { place, block }: Directive, lines: readonly string[]): Edit[] {
+export function insertAfter(
+  { texts }: ConfigFiles,
+  { place, block }: Directive,
+  lines: readonly string[],
+): Edit[] {
   if (place === undefined) return [];
   const { before, after } = surroundingsOf(texts, place);
   const at = place.end + (after?.length ?? 0);
   const model = block === undefined ? before : (texts.get(place.file) ?? '').slice(at).replace(/^\s*\n/, '');
   const [indent, lineEnd] = [/^[ \t]*/.exec(model)?.[0], after?.endsWith('\r\n') === true ? '\r\n' : '\n'];
-  const text = lines.map((line) => (after === undefined ? ` ${line}` : `${indent}${line}${lineEnd}`)).join('');
+  const text = lines
+    .map((line) => (after === undefined ? ` ${line}` : `${indent}${line}${lineEnd}`))
+    .join('');
   return [{ file: place.file, start: at, end: at, text }];
 }
 
 /** Returns the line before and after a place. `after` has the line end, and is undefined if more than a comment follows. */
-function surroundingsOf(texts: ConfigFiles['texts'], { file, start, end }: Place): { before: string; after?: string | undefined } {
+function surroundingsOf(
+  texts: ConfigFiles['texts'],
+  { file, start, end }: Place,
+): { before: string; after?: string | undefined } {
   const text = texts.get(file) ?? '';
   return {
     before: text.slice(text.lastIndexOf('\n', start) + 1, start),
@@ -46,7 +55,9 @@ export function applyEdits(files: ConfigFiles, edits: readonly Edit[]): ConfigFi
   const texts = new Map(files.texts);
   // A file that is included twice gets each edit once.
   const unique = new Map(edits.map((edit) => [[edit.file, edit.start, edit.text].join(), edit]));
-  const backwards = [...unique.values()].sort((one, other) => one.start - other.start || one.end - other.end).reverse();
+  const backwards = [...unique.values()]
+    .sort((one, other) => one.start - other.start || one.end - other.end)
+    .reverse();
   for (const { file, start, end, text } of backwards) {
     const old = texts.get(file) ?? '';
     texts.set(file, old.slice(0, start) + text + old.slice(end));
@@ -82,7 +93,10 @@ export function toPatch(before: ConfigFiles, after: ConfigFiles, isEdit: boolean
     const end = name.includes(' ') ? '\t\n' : '\n';
     return `--- a/${name}${end}+++ b/${name}${end}${toHunks(old, text)}`;
   });
-  return { diff: diffs.join(''), patchArguments: ['-p1', '-d', folder, ...(mayBeLink ? ['--follow-symlinks'] : [])] };
+  return {
+    diff: diffs.join(''),
+    patchArguments: ['-p1', '-d', folder, ...(mayBeLink ? ['--follow-symlinks'] : [])],
+  };
 }
 
 function toHunks(old: string, text: string): string {
@@ -99,10 +113,13 @@ function toHunks(old: string, text: string): string {
     .map(({ start, end }) => {
       const own = lines.slice(start, end);
       const range = (otherSign: string): string => {
-        const count = (some: readonly string[]): number => some.filter((line) => !line.startsWith(otherSign)).length;
+        const count = (some: readonly string[]): number =>
+          some.filter((line) => !line.startsWith(otherSign)).length;
         return `${count(lines.slice(0, start)) + 1},${count(own)}`;
       };
-      const body = own.map((line) => (line.endsWith('\n') ? line : `${line}\n\\ No newline at end of file\n`));
+      const body = own.map((line) =>
+        line.endsWith('\n') ? line : `${line}\n\\ No newline at end of file\n`,
+      );
       return `@@ -${range('+')} +${range('-')} @@\n${body.join('')}`;
     })
     .join('');

@@ -10,7 +10,15 @@ import {
   type Confined,
 } from './allow-list.js';
 import { lacksConnectionHeader, type Candidate, type OwnServer } from './candidate.js';
-import { flatten, named, nameOf, parseConfig, renderLines, type Directive, type RenderedLine } from './syntax.js';
+import {
+  flatten,
+  named,
+  nameOf,
+  parseConfig,
+  renderLines,
+  type Directive,
+  type RenderedLine,
+} from './syntax.js';
 
 /** The response header that lists the address of each server that nginx has tried, or else has a location's marker. */
 export const triedHeader = 'x-tried-servers';
@@ -93,7 +101,10 @@ function upstreamOf({ upstream, addresses }: Candidate, only: Harness['only']): 
   const lines = confineUpstream(upstream, (typed) => addresses.get(typed));
   if (only === 'none') return [downServer];
   if (only !== undefined)
-    return [{ words: ['server', only.address] }, ...lines.filter((one) => nameOf(one).startsWith('keepalive'))];
+    return [
+      { words: ['server', only.address] },
+      ...lines.filter((one) => nameOf(one).startsWith('keepalive')),
+    ];
   const hasZone = named(upstream.block, 'zone').length > 0;
   return [...(hasZone ? [{ words: ['zone', `${ownPrefix}zone`, zoneSize] }] : []), ...lines];
 }
@@ -101,7 +112,8 @@ function upstreamOf({ upstream, addresses }: Candidate, only: Harness['only']): 
 /** A piece lacks the Host line of the user's own configuration. This adds it at each level that nginx may use. */
 function withHost(block: readonly Directive[], isTop = false): Directive[] {
   const headers = named(block, 'proxy_set_header');
-  const lacksHost = (isTop || headers.length > 0) && !headers.some(({ words }) => /^host$/i.test(words[1] ?? ''));
+  const lacksHost =
+    (isTop || headers.length > 0) && !headers.some(({ words }) => /^host$/i.test(words[1] ?? ''));
   return [
     ...(lacksHost ? parseConfig('proxy_set_header Host $http_host;') : []),
     ...block.map((one) =>

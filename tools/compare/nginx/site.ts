@@ -126,6 +126,9 @@ export function findEntry(site: Site, passes: readonly Pass[], host = ''): Entry
 export function findLogFormats({ http }: Site): { name: string; text: string }[] {
   const used = named(flatten(http), 'access_log').map(({ words }) => words[2]);
   return named(http, 'log_format')
-    .map(({ words: [, name = '', ...parts] }) => ({ name, text: parts.join('').replace(/^escape=(?:default|json|none)/, '') }))
+    .map(({ words: [, name = '', ...parts] }) => ({
+      name,
+      text: parts.join('').replace(/^escape=(?:default|json|none)/, ''),
+    }))
     .sort((one, other) => Number(used.includes(other.name)) - Number(used.includes(one.name)));
 }

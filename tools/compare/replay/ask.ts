@@ -15,16 +15,26 @@ export type Ask = (request: ParsedRequest) => Promise<Answer>;
 export function newAsker(port: number, timeoutMs: number): Disposable & { ask: Ask } {
   const agent = new Agent({ keepAlive: true });
   const ask: Ask = ({ method, path, headers: lines = [], body = '' }) => {
-    const own = lines.flatMap((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1).trim()]);
+    const own = lines.flatMap((line) => [
+      line.slice(0, line.indexOf(':')),
+      line.slice(line.indexOf(':') + 1).trim(),
+    ]);
     const agentLine = lines.some((line) => /^user-agent:/i.test(line)) ? [] : ['User-Agent', 'tristate'];
-    const length = body === '' && /^(?:GET|HEAD)$/.test(method) ? [] : ['Content-Length', `${Buffer.byteLength(body)}`];
+    const length =
+      body === '' && /^(?:GET|HEAD)$/.test(method) ? [] : ['Content-Length', `${Buffer.byteLength(body)}`];
     const headers = [...own, ...agentLine, ...length];
     const signal = AbortSignal.timeout(timeoutMs);
     const { promise, resolve } = Promise.withResolvers<Answer>();
-    send({ host: '127.0.0.1', port, agent, method, path, headers, signal, maxHeaderSize: 2 ** 20 }, (response) => {
-      const answer = { status: response.statusCode ?? 0, tried: String(response.headers[triedHeader] ?? '') };
-      response.on('close', () => resolve(answer)).resume();
-    })
+    send(
+      { host: '127.0.0.1', port, agent, method, path, headers, signal, maxHeaderSize: 2 ** 20 },
+      (response) => {
+        const answer = {
+          status: response.statusCode ?? 0,
+          tried: String(response.headers[triedHeader] ?? ''),
+        };
+        response.on('close', () => resolve(answer)).resume();
+      },
+    )
       .on('error', () => resolve({ status: 0, tried: '' }))
       .end(body);
     return promise;

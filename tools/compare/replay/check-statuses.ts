@@ -8,6 +8,8 @@ import { keyOf } from './route-requests.js';
 export interface PathCheck {
   /** Such as `GET /items/*`. */
   readonly path: string;
+  /** Absent for the baseline. */
+  readonly candidate?: string;
   /** Of all requests, from 0 to 1. */
   readonly share: number;
   /** The number of requests that were sent, and of those whose status differs from the log. */
@@ -36,7 +38,8 @@ const maxAttempts = 3;
 const classOf = (status: number): number =>
   status === 304 || (status >= 200 && status < 300) ? 200 : status >= 300 && status < 400 ? 300 : status;
 /** These statuses tell of the moment, and 499 of the client. */
-const isCircumstance = (status: number): boolean => status === 0 || status === 499 || overloadStatuses.includes(status);
+const isCircumstance = (status: number): boolean =>
+  status === 0 || status === 499 || overloadStatuses.includes(status);
 
 /** Returns a check for each path that has statuses in the log, with its requests. */
 export async function checkStatuses(
@@ -62,16 +65,21 @@ export async function checkStatuses(
     const other = differs ? commonest(logged, (one) => one) : undefined;
     return { logged: other ?? statusOf(request), replayed: status, differs };
   };
-  const turns = Array.from({ length: counts.max }, (_, turn) => groups.map((group) => ({ turn, group }))).flat();
+  const turns = Array.from({ length: counts.max }, (_, turn) =>
+    groups.map((group) => ({ turn, group })),
+  ).flat();
   await forEachAtOnce(turns, concurrency, async ({ turn, group: { telling, pairs } }) => {
     const isSuspect = pairs.filter(({ differs }) => differs).length > 1;
     const limit = performance.now() > untilMs ? counts.min : isSuspect ? counts.max : counts.usual;
-    const request = telling[telling.length <= counts.usual ? turn : Math.floor(evenShare(turn) * telling.length)];
+    const request =
+      telling[telling.length <= counts.usual ? turn : Math.floor(evenShare(turn) * telling.length)];
     if (turn < limit && request !== undefined) pairs.push(await check(request));
   });
   // If nothing works, the measurement of each server alone finds the better explanation.
   if (groups.every(({ pairs }) => pairs.every(({ replayed }) => isCircumstance(replayed)))) return new Map();
-  return new Map(groups.map(({ path, all, pairs }) => [toCheck(path, all.length / requests.length, pairs), all]));
+  return new Map(
+    groups.map(({ path, all, pairs }) => [toCheck(path, all.length / requests.length, pairs), all]),
+  );
 }
 
 interface Pair {

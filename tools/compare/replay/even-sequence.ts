@@ -16,7 +16,8 @@ export function evenSequence(kinds: readonly RequestKind[], seed: number): LoadP
   const offset = uniform(seed, 0, offsetPurpose);
   return Array.from({ length }, (_, number) => {
     let [kind, place] = [0, total * evenShare(number, offset)];
-    while (kind < kinds.length - 1 && place >= (kinds[kind]?.weight ?? 0)) place -= kinds[kind++]?.weight ?? 0;
+    while (kind < kinds.length - 1 && place >= (kinds[kind]?.weight ?? 0))
+      place -= kinds[kind++]?.weight ?? 0;
     return { kind, choice: place / (kinds[kind]?.weight ?? 1) };
   });
 }

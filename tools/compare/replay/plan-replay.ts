@@ -19,12 +19,37 @@ export interface Replay {
 /** A rarer path that differs from the log is left out, because every log has some requests of scanners. */
 const minShare = 0.01;
 
-/** @param limits `rate` is the user's limit, in requests per second */
+type Limits = CheckLimits & { /** In requests per second. */ readonly rate: number };
+
+/** A request must suit each of the candidates. Otherwise a candidate could win by not passing it on. */
 export async function planReplay(
+  all: readonly ParsedRequest[],
+  candidates: readonly Candidate[],
+  bed: TestBed,
+  limits: Limits,
+): Promise<Replay> {
+  let replay: Replay = { requests: all, leftOut: [], checks: [] };
+  for (const [index, candidate] of candidates.entries()) {
+    const { requests, leftOut, checks } = await planFor(replay.requests, candidate, bed, limits);
+    const under = index === 0 ? '' : ` under ${candidate.name}`;
+    const isNews = index === 0 || checks.some(({ differs }) => differs);
+    replay = {
+      requests,
+      leftOut: [...replay.leftOut, ...leftOut.map((one) => ({ ...one, reason: one.reason + under }))],
+      checks: isNews
+        ? checks.map((one) => (index === 0 ? one : { ...one, candidate: candidate.name }))
+        : replay.checks,
+    };
+    if (checks.some(({ differs }) => differs)) break;
+  }
+  return replay;
+}
+
+async function planFor(
   all: readonly ParsedRequest[],
   candidate: Candidate,
   bed: TestBed,
-  { rate = Infinity, ...limits }: CheckLimits & { readonly rate?: number | undefined },
+  { rate, ...limits }: Limits,
 ): Promise<Replay> {
   const reasons = await bed.ask(candidate, 'none', (ask) => routeRequests(all, candidate, ask));
   const remaining = (): ParsedRequest[] => all.filter((request) => !reasons.has(request));
@@ -39,7 +64,9 @@ export async function planReplay(
   });
   // The temporary nginx has no files, so a `try_files` or an `error_page` passes their requests on.
   const looksForFiles = ['try_files', 'error_page', 'if'].some((name) =>
-    named(flatten(candidate.site.http), name).some(({ words }) => name === 'try_files' || /^\(?!?-[ef]$|^@/m.test(words.join('\n'))),
+    named(flatten(candidate.site.http), name).some(
+      ({ words }) => name === 'try_files' || /^\(?!?-[ef]$|^@/m.test(words.join('\n')),
+    ),
   );
   const isFile = ({ path, logged }: ParsedRequest): boolean =>
     logged?.hasUpstream !== true && /^[^?]*\.\w+(?:\?|$)/.test(path);
@@ -57,12 +84,14 @@ export async function planReplay(
   const [requests, leftOut] = [remaining(), countLeftOut(reasons)];
   if (requests.length === 0)
     throw new Failure(
-      `No request reaches the upstream ${candidate.upstreamName}: ${describeLeftOut(leftOut)}. ` +
+      `No request reaches the upstream ${candidate.upstreamName} of ${candidate.name}: ${describeLeftOut(leftOut)}. ` +
         "Check the paths, and choose the site with --header 'Host: …' or --upstream.",
     );
   return { requests, leftOut, checks: [...checks.keys()] };
 }
 
 export function describeLeftOut(leftOut: readonly LeftOut[]): string {
-  return leftOut.map(({ reason, requests, example }) => `${counted(requests, 'request')} ${reason}, such as ${example}`).join('; ');
+  return leftOut
+    .map(({ reason, requests, example }) => `${counted(requests, 'request')} ${reason}, such as ${example}`)
+    .join('; ');
 }

@@ -19,7 +19,8 @@ export interface LeftOut {
 
 const concurrency = 16;
 
-export const keyOf = ({ method, path, headers = [] }: ParsedRequest): string => [method, path, ...headers].join('\n');
+export const keyOf = ({ method, path, headers = [] }: ParsedRequest): string =>
+  [method, path, ...headers].join('\n');
 
 /** Returns the reason for each request that the comparison leaves out. */
 export async function routeRequests(
@@ -30,10 +31,13 @@ export async function routeRequests(
   const { reasons, hasGates } = confineCandidate(candidate);
   const answers = new Map<string, Answer>();
   const distinct = new Map(requests.map((request) => [keyOf(request), request]));
-  await forEachAtOnce([...distinct], concurrency, async ([key, request]) => void answers.set(key, await ask(request)));
+  await forEachAtOnce(
+    [...distinct],
+    concurrency,
+    async ([key, request]) => void answers.set(key, await ask(request)),
+  );
   const ports = named(candidate.site.http, 'server').flatMap(listensOf);
   const hasRedirector = candidate.entry.isTls && ports.some(({ port }) => port !== candidate.entry.port);
-  const served = new Set(requests.filter(({ statuses = [] }) => statuses.some((one) => one < 300)).map(keyOf));
   const reasonOf = (request: ParsedRequest): string | undefined => {
     const { status = 0, tried = '' } = answers.get(keyOf(request)) ?? {};
     const [logged] = request.statuses ?? [];
@@ -44,16 +48,18 @@ export async function routeRequests(
       return `for a location with ${what.replace(/\W/g, (mark) => (mark === ' ' ? mark : '?'))} (${describePlace(marked.place)})`;
     }
     if (tried === '') {
-      if (status === 404 || status === 405) return "for files, or for no location of the upstream";
+      if (status === 404 || status === 405) return 'for files, or for no location of the upstream';
       // The check of the statuses will report this difference.
       if (logged !== undefined && logged < 300 && !(status >= 200 && status < 300)) return undefined;
       return `that nginx answers by itself with ${status === 0 ? 'a closed connection' : status}`;
     }
     if (request.logged?.hasUpstream === true) return undefined;
     // The temporary nginx would let these requests in.
-    if (hasGates && (logged === 401 || logged === 403)) return "that the site's access rules may have rejected";
-    const isRedirected = hasRedirector && (logged === 301 || logged === 308) && served.has(keyOf(request));
-    return isRedirected ? 'that were redirected to HTTPS' : undefined;
+    if (hasGates && (logged === 401 || logged === 403))
+      return "that the site's access rules may have rejected";
+    return hasRedirector && (logged === 301 || logged === 308)
+      ? 'that were probably redirected to HTTPS'
+      : undefined;
   };
   const leftOut = new Map<ParsedRequest, string>();
   for (const request of requests) {

@@ -12,7 +12,7 @@ import type { LatencyRow, StrategyRow } from '../rows.js';
 import { blocksOf } from '../rule/judge.js';
 import { describeNotes, describeVerdict } from './own-verdict.js';
 import { histogramOf, renderServers, serversStyle } from './plots.js';
-import { describeStanding, ms, percent } from './sentences.js';
+import { describeGains, describeStanding, ms, percent } from './sentences.js';
 
 export interface OwnReport extends OwnResult {
   /** In ISO 8601. */
@@ -44,9 +44,12 @@ export function describeOwnReport(report: OwnReport): string {
   const text = ({ title, header, rows }: Table): string => `${title}\n\n${renderTable(header, rows)}`;
   return [
     [headline, ...gains.map((gain) => `    ${gain}`), ...reasons].join('\n'),
-    report.diff === '' ? describeAdvised(report) : `${report.diff}\n${describeApplying(report)} ${report.patchCommand}`,
+    report.diff === ''
+      ? describeAdvised(report)
+      : `${report.diff}\n${describeApplying(report)} ${report.patchCommand}`,
     [...describeNotes(report).map((note) => `! ${note}`), ...describeInputs(report)].join('\n'),
     ...tablesOf(report).map(text),
+    describeIntervals(report),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -70,7 +73,10 @@ export function renderOwnReport(report: OwnReport, { race }: Measurements): stri
           `<p class="dim">${escapeHtml(describeApplying(report))} <code>${escapeHtml(report.patchCommand)}</code></p>`,
         ];
   const shown = shownOf(report);
-  const curves = shown.map(({ strategy: name }) => ({ name, histogram: histogramOf(blocksOf(race?.rounds ?? [], name)) }));
+  const curves = shown.map(({ strategy: name }) => ({
+    name,
+    histogram: histogramOf(blocksOf(race?.rounds ?? [], name)),
+  }));
   const why = outcome === 'better' ? `Why ${report.winners[0]} wins` : 'Where the requests go';
   return renderPage('Which configuration should your nginx use?', [
     style,
@@ -87,6 +93,7 @@ export function renderOwnReport(report: OwnReport, { race }: Measurements): stri
     ...describeNotes(report).map((note) => renderParagraph(note, 'warning')),
     '<h2>The measurements</h2>',
     summary ?? '',
+    renderParagraph(describeIntervals(report), 'dim'),
     shown.length === 0 ? '' : percentileCurve(curves.toReversed()),
     ...details,
     '<h2>What was measured</h2>',
@@ -101,15 +108,26 @@ export function renderOwnReport(report: OwnReport, { race }: Measurements): stri
 }
 
 function renderDiff(diff: string): string {
-  const lines = withoutCredentials(diff).split(/(?<=\n)/).map((line) => {
-    const [tag, kind] = /^(?:---|\+\+\+|@@) /.test(line) ? ['span', ' class="dim"'] : [{ '+': 'ins', '-': 'del' }[line[0] ?? ''] ?? 'span', ''];
-    return `<${tag}${kind}>${escapeHtml(line)}</${tag}>`;
-  });
+  const lines = withoutCredentials(diff)
+    .split(/(?<=\n)/)
+    .map((line) => {
+      const [tag, kind] = /^(?:---|\+\+\+|@@) /.test(line)
+        ? ['span', ' class="dim"']
+        : [{ '+': 'ins', '-': 'del' }[line[0] ?? ''] ?? 'span', ''];
+      return `<${tag}${kind}>${escapeHtml(line)}</${tag}>`;
+    });
   return `<pre class="diff">${lines.join('')}</pre>`;
 }
 
+function describeIntervals({ strategies, winners, by }: OwnResult): string {
+  const duel = strategies.find(({ strategy }) => strategy === winners[0])?.duel;
+  return duel === undefined
+    ? ''
+    : `The winner's gains, with intervals far wider than 95 %: ${describeGains(duel, by).join('; ')}.`;
+}
+
 function describeApplying({ needsNginx }: OwnResult): string {
-  return `Measured as shown, for nginx ${needsNginx} or newer. To apply it:`;
+  return `Measured as shown, for nginx ${needsNginx} or newer. Save it with --diff, and apply it:`;
 }
 
 /** Without a diff, the advice is a text to paste. A user's file that stays as it is needs neither. */
@@ -127,7 +145,9 @@ function describeInputs({ inputs, leftOut, checks, emptyVariables, strategies }:
   return [
     ...inputs,
     ...(leftOut.length > 0 ? [`Also left out, by nginx's routing: ${describeLeftOut(leftOut)}.`] : []),
-    ...(emptyVariables.length > 0 ? [`Unknown to this nginx, and so empty: $${emptyVariables.join(', $')}.`] : []),
+    ...(emptyVariables.length > 0
+      ? [`Unknown to this nginx, and so empty: $${emptyVariables.join(', $')}.`]
+      : []),
     ...(strategies.length > 0 ? [check] : []),
   ];
 }
@@ -136,8 +156,12 @@ function describeInputs({ inputs, leftOut, checks, emptyVariables, strategies }:
 function shownOf({ strategies, baseline, winners }: OwnResult): StrategyRow[] {
   const rivals = strategies.filter(({ strategy }) => strategy !== baseline);
   const rival =
-    rivals.find(({ strategy }) => strategy === winners[0]) ?? rivals.sort((one, other) => other.requests - one.requests)[0];
-  return [...strategies.filter(({ strategy }) => strategy === baseline), ...(rival === undefined ? [] : [rival])];
+    rivals.find(({ strategy }) => strategy === winners[0]) ??
+    rivals.sort((one, other) => other.requests - one.requests)[0];
+  return [
+    ...strategies.filter(({ strategy }) => strategy === baseline),
+    ...(rival === undefined ? [] : [rival]),
+  ];
 }
 
 /** A page gets shared, and a fixed header for the servers is often a key. Values without fixed text stay. */
@@ -167,7 +191,12 @@ function figureCells({ requests, errors, meanMs, p50Ms, p99Ms }: LatencyRow): st
   return [...latencies, errors === 0 ? '0' : `${whole(errors)} (${percent(errors / requests)})`];
 }
 
-function describeCapacity({ capacity, capacityRange, isAtCeiling, isRepeatable }: OwnResult['servers'][number]): string {
+function describeCapacity({
+  capacity,
+  capacityRange,
+  isAtCeiling,
+  isRepeatable,
+}: OwnResult['servers'][number]): string {
   if (isAtCeiling) return `at least ${whole(capacity)}`;
   if (isRepeatable) return whole(capacity);
   const range = capacityRange && `${whole(capacityRange.min)} to ${whole(capacityRange.max)}`;
@@ -178,7 +207,7 @@ function tablesOf(result: OwnResult): Table[] {
   const { servers, weights, strategies, winners, checks, rate, speed, seconds, warmUpSeconds } = result;
   const alone: Table = {
     title: 'Each server alone:',
-    header: ['server', 'latency ms', 'capacity, requests/s', 'weight'],
+    header: ['server', 'p50 ms', 'capacity, requests/s', 'weight'],
     rows: servers.map((server, index) =>
       server.error === undefined
         ? [server.name, ms(server.latencyMs), describeCapacity(server), String(weights[index])]
@@ -198,13 +227,16 @@ function tablesOf(result: OwnResult): Table[] {
   };
   const [first] = strategies;
   if (first === undefined) return [servers.length === 0 ? statuses : alone];
-  const pace = speed === undefined ? `at ${whole(rate)} requests/s` : `with the log's own times at ${speed} times its speed`;
+  const pace =
+    speed === undefined
+      ? `at ${whole(rate)} requests/s`
+      : `with the log's own times at ${speed} times its speed`;
   const summary: Table = {
     title: `Blocks of about ${seconds.toFixed(1)} s in random order, ${pace}, each after ${warmUpSeconds.toFixed(1)} s of warm-up. Trailing candidates run less often:`,
     header: ['candidate', 'result', 'blocks', 'requests', ...figureHeads, 'shares %'],
     rows: strategies.map((row) => [
       row.strategy,
-      describeStanding(row, winners),
+      winners.length > 0 && row.duel?.standing === 'open' ? 'not pursued' : describeStanding(row, winners),
       String(row.roundsMs.length),
       whole(row.requests),
       ...figureCells(row),

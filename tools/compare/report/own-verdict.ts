@@ -4,7 +4,16 @@ import { keepaliveByDefault } from '../nginx/candidate.js';
 import type { Doubt, OwnResult } from '../own-result.js';
 import type { PathCheck } from '../replay/check-statuses.js';
 import type { StrategyRow } from '../rows.js';
-import { describeGains, describeMainGain, describeMargins, describeOpenQuestion, list, ms, percent } from './sentences.js';
+import {
+  describeFactors,
+  describeGains,
+  describeMainGain,
+  describeMargins,
+  describeOpenQuestion,
+  list,
+  ms,
+  percent,
+} from './sentences.js';
 
 export interface Verdict {
   readonly headline: string;
@@ -51,7 +60,7 @@ export function describeVerdict(result: OwnResult): Verdict {
   const others = winners.slice(1);
   return {
     headline: `✓ Better: use ${best.strategy}. ${describeMainGain(best.duel, by)}`,
-    gains: describeGains(best.duel, by),
+    gains: describeFactors(best.duel, by),
     reasons: [
       `Measured against ${baseline} ${at}.`,
       ...describeOverload(result),
@@ -65,7 +74,8 @@ export function describeVerdict(result: OwnResult): Verdict {
 
 /** Such as `195 requests/s, 1.5 times the rate of your log`. */
 function describeRate(rate: number, { logRate }: OwnResult): string {
-  const digits = (value: number): string => (value >= 10 ? whole(value) : String(Number(value.toPrecision(2))));
+  const digits = (value: number): string =>
+    value >= 10 ? whole(value) : String(Number(value.toPrecision(2)));
   return `${digits(rate)} requests/s${logRate === undefined ? '' : `, ${digits(rate / logRate)} times the mean rate of your log`}`;
 }
 
@@ -73,21 +83,32 @@ function describeOverload(result: OwnResult): string[] {
   return result.overloaded.map(
     ({ server, rate, capacity }) =>
       `${server} is overloaded under ${result.baseline}: it gets ${whole(rate)} requests/s, and can serve ${whole(capacity)}. ` +
-      `Its queue grows for as long as the load lasts, so short blocks understate the harm. That begins at about ${describeRate((result.rate * capacity) / rate, result)}.`,
+      `That begins at about ${describeRate((result.rate * capacity) / rate, result)}. The queue keeps growing, so a lasting load does more harm than these short blocks show.`,
   );
 }
 
-function describeDifference({ path, logged, replayed, checked, differing }: PathCheck): string {
+function describeDifference({ path, candidate, logged, replayed, checked, differing }: PathCheck): string {
   const skip = `--skip '${path.replace(/^\S+ /, '')}'`;
   const remedies: [RegExp, string][] = [
     [/^40[13]$/, "A log has no credentials: give --header 'Cookie: …' or --header 'Authorization: …'"],
-    [/^3/, "Give the whole site as --candidate, or the --header that the servers expect: 'X-Forwarded-Proto: https', Host, or the Cookie of a log-in"],
-    [/^404$/, "Check that the servers have the log's data and the right --header 'Host: …'. If nginx serves the path, give the whole site as --candidate"],
+    [
+      /^3/,
+      "Give the whole site as --candidate, or the --header that the servers expect: 'X-Forwarded-Proto: https', Host, or the Cookie of a log-in",
+    ],
+    [
+      /^404$/,
+      "Check that the servers have the log's data and the right --header 'Host: …'. If nginx serves the path, give the whole site as --candidate",
+    ],
     [/^4(?!29)/, "A log has no headers and no bodies: check --header 'Host: …'"],
-    [/^2/, 'The site may have rejected these requests before they reached the servers: check the --candidate'],
+    [
+      /^2/,
+      'The site may have rejected these requests before they reached the servers: check the --candidate',
+    ],
   ];
-  const remedy = remedies.find(([pattern]) => pattern.test(String(replayed)))?.[1] ?? 'Check the log of the servers, and --timeout';
-  return `${path} has status ${logged} in the log, but gets ${replayed === 0 ? 'no response' : replayed} in the replay (${differing} of ${checked} requests). ${remedy}. Or leave it out with ${skip}.`;
+  const remedy =
+    remedies.find(([pattern]) => pattern.test(String(replayed)))?.[1] ??
+    'Check the log of the servers, and --timeout';
+  return `${path} has status ${logged} in the log, but gets ${replayed === 0 ? 'no response' : replayed} in the replay${candidate === undefined ? '' : ` under ${candidate}`} (${differing} of ${checked} requests). ${remedy}. Or leave it out with ${skip}.`;
 }
 
 /** Names the server that the winner relieves most, if it relieves a server. */
@@ -101,7 +122,7 @@ function explain(best: StrategyRow, usual: StrategyRow): string[] {
   const { name, share, newShare, meanMs, errors } = relieved;
   const failing = errors > 0 ? `, and fails ${whole(errors)} requests` : '';
   return [
-    `It sends ${percent(newShare)} of the requests to ${name}. Under ${usual.strategy}, that server gets ${percent(share)} and takes ${ms(meanMs)} ms${failing}.`,
+    `${best.strategy} sends ${percent(newShare)} of the requests to ${name}. Under ${usual.strategy}, that server gets ${percent(share)} and takes ${ms(meanMs)} ms${failing}.`,
   ];
 }
 
@@ -179,17 +200,32 @@ export function describeNotes(result: OwnResult): string[] {
 }
 
 /** What the advice takes for granted. */
-function describeLimits({ servers, strategies, winners, baseline, needsNginx, nginxVersion, coveredShare = 1 }: OwnResult): string[] {
-  const rough = servers.filter(({ isRepeatable, error }) => !isRepeatable && error === undefined).map(({ name }) => name);
+function describeLimits({
+  servers,
+  strategies,
+  winners,
+  baseline,
+  needsNginx,
+  nginxVersion,
+  coveredShare = 1,
+}: OwnResult): string[] {
+  const rough = servers
+    .filter(({ isRepeatable, error }) => !isRepeatable && error === undefined)
+    .map(({ name }) => name);
   const sticks = (name: string | undefined): boolean =>
-    /^\s*(?:ip_hash|sticky|hash (?!\$request_uri))/m.test(strategies.find(({ strategy }) => strategy === name)?.nginxConfig ?? '');
+    /^\s*(?:ip_hash|sticky|hash (?!\$request_uri))/m.test(
+      strategies.find(({ strategy }) => strategy === name)?.nginxConfig ?? '',
+    );
   return [
-    winners.length > 0 && sticks(baseline) && !sticks(winners[0]) &&
+    winners.length > 0 &&
+      sticks(baseline) &&
+      !sticks(winners[0]) &&
       `${baseline} keeps each client at one server, and ${winners[0]} does not. Change it only if the servers share their sessions.`,
     needsNginx === keepaliveByDefault &&
       `This nginx, ${nginxVersion}, keeps its connections to the servers open by default. Before ${keepaliveByDefault}, your configuration opens one for each request, so measure with the version that you run.`,
     rough.length > 0 &&
       `This run cannot tell the capacity of ${list.format(rough)} within 15 %. A quieter machine or a longer --duration may help, and --weights replaces the measured weights.`,
-    coveredShare < 1 && `The blocks have replayed ${percent(coveredShare)} of the log's time. A higher --speed or more --rounds cover more.`,
+    coveredShare < 1 &&
+      `The blocks have replayed ${percent(coveredShare)} of the log's time. A higher --speed or more --rounds cover more.`,
   ].filter((note) => note !== false);
 }

@@ -8,7 +8,8 @@ import { ms, percent } from './sentences.js';
 
 export function histogramOf(blocks: readonly MeasuredBlock[]): Histogram {
   const histogram = new Histogram();
-  for (const { latenciesMs } of blocks) for (const latencyMs of latenciesMs) histogram.record(1_000 * latencyMs);
+  for (const { latenciesMs } of blocks)
+    for (const latencyMs of latenciesMs) histogram.record(1_000 * latencyMs);
   return histogram;
 }
 
@@ -17,7 +18,7 @@ export const serversStyle = `
 .servers h3 { grid-column: 1 / -1; margin-top: 0.5rem; padding-top: 0.6rem; border-top: 1px solid var(--rule); font-size: 1.05rem; }
 .servers h3 span { margin-left: 0.5rem; color: var(--muted); font-size: 0.9rem; font-weight: 400; }
 .servers code { overflow-wrap: anywhere; }
-.track { position: relative; height: 1.5rem; margin-right: 9.5rem; color: var(--success); }
+.track { position: relative; height: 1.5rem; margin-right: 8rem; color: var(--success); }
 .track + .track { margin-right: 5rem; } .track.bad { color: var(--failure); }
 .track > * { position: absolute; top: 0; height: 100%; }
 .track .room { background: var(--shade); border-right: 2px solid var(--ink); }
@@ -29,7 +30,11 @@ export const serversStyle = `
 `;
 
 /** For each candidate and server, the load against the capacity, and the latency that follows from it. */
-export function renderServers({ servers, rate }: OwnResult, shown: readonly StrategyRow[], baseline: string): string {
+export function renderServers(
+  { servers, rate }: OwnResult,
+  shown: readonly StrategyRow[],
+  baseline: string,
+): string {
   const loads = shown.flatMap((row) => row.servers.map(({ share }) => share * rate));
   const known = servers.map(({ capacity, isAtCeiling }) => (isAtCeiling ? undefined : capacity));
   const maxRate = Math.max(1, ...loads, ...known.map((capacity) => capacity ?? 0));
@@ -49,8 +54,12 @@ export function renderServers({ servers, rate }: OwnResult, shown: readonly Stra
       const [load, capacity] = [share * rate, known[index]];
       const isOver = load > (servers[index]?.capacityRange?.max ?? capacity ?? Infinity);
       const isFailing = errors > 0.01 * requests;
-      const ofCapacity = capacity === undefined ? '' : ` of ${whole(capacity)}${isOver ? ': overloaded' : ''}`;
-      const latency = requests === 0 ? '' : `${ms(meanMs)} ms${isFailing ? `, ${percent(errors / requests)} fail` : ''}`;
+      const ofCapacity =
+        capacity === undefined
+          ? ''
+          : ` of ${servers[index]?.isRepeatable ? '' : 'about '}${whole(capacity)}${isOver ? ': overloaded' : ''}`;
+      const latency =
+        requests === 0 ? '' : `${ms(meanMs)} ms${isFailing ? `, ${percent(errors / requests)} fail` : ''}`;
       return [
         `<code>${escapeHtml(name)}</code>`,
         track(isOver, load / maxRate, whole(load) + ofCapacity, capacity && capacity / maxRate),
@@ -58,7 +67,9 @@ export function renderServers({ servers, rate }: OwnResult, shown: readonly Stra
       ];
     }),
   ]);
-  const loadHead = known.some(Boolean) ? 'requests/s that it gets, of those that it can serve' : 'requests/s that it gets';
+  const loadHead = known.some(Boolean)
+    ? 'requests/s that it gets, of those that it can serve'
+    : 'requests/s that it gets';
   const heads = ['server', loadHead, 'mean latency'].map((head) => `<span class="dim">${head}</span>`);
   return ['<div class="servers">', ...heads, ...cells, '</div>'].join('\n');
 }

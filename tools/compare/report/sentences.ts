@@ -43,11 +43,27 @@ export function describeGains({ gains }: Duel, by: FigureName): string[] {
   return names.map((name) => {
     const gain = gains[name];
     const sign = clearSignOf(name, gain);
-    const isLarge = Math.abs(gain.rival - gain.candidate) > marginOf(name, gain.rival);
     const remark =
-      sign < 0 ? ', which is worse' : sign > 0 || !isInformative(gain) ? '' : isLarge ? ', not proven in this run' : ', no clear difference';
+      sign < 0 ? ', which is worse' : sign > 0 || !isInformative(gain) ? '' : ', no clear difference';
     const figures = `${withUnit(name, gain.candidate)} instead of ${withUnit(name, gain.rival)}`;
     return `${figureLabels[name]} ${figures} (${describeInterval(name, gain)}${remark})`;
+  });
+}
+
+/** Like `describeGains`, but with the measured factor. A race ends as soon as an interval excludes zero, so its end says little. */
+export function describeFactors({ gains }: Duel, by: FigureName): string[] {
+  const names = orderOf(by).filter(
+    (name) => name !== 'errors' || gains.errors.rival + gains.errors.candidate > 0,
+  );
+  return names.map((name) => {
+    const { rival, candidate } = gains[name];
+    const sign = clearSignOf(name, gains[name]);
+    const factor =
+      candidate > 0 && rival > 1.5 * candidate ? `${(rival / candidate).toFixed(1)} times lower, ` : '';
+    const open =
+      Math.abs(rival - candidate) > marginOf(name, rival) ? 'not proven in this run' : 'about the same';
+    const remark = sign === 0 ? open : sign > 0 ? 'a proven gain' : 'a proven loss';
+    return `${figureLabels[name]} ${withUnit(name, candidate)} instead of ${withUnit(name, rival)} (${factor}${remark})`;
   });
 }
 

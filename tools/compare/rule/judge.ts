@@ -102,8 +102,12 @@ function duelOf([rival, candidate]: [Block[], Block[]], by: FigureName, challeng
   const duel = { rounds: rival.length, gains };
   // A clear figure does not decide while a figure of higher rank points the other way.
   // And the side that surely fails more does not win, however small the difference.
-  const failsMore = proven > 0 ? gains.errors.high < 0 || gains.errors.candidate === 1 : gains.errors.low > 0 || gains.errors.rival === 1;
-  if (proven !== 0 && proven === leaning && !failsMore) return { ...duel, standing: proven > 0 ? 'better' : 'worse' };
+  const failsMore =
+    proven > 0
+      ? gains.errors.high < 0 || gains.errors.candidate === 1
+      : gains.errors.low > 0 || gains.errors.rival === 1;
+  if (proven !== 0 && proven === leaning && !failsMore)
+    return { ...duel, standing: proven > 0 ? 'better' : 'worse' };
   const isLevel = rival.length > 1 && order.every((name) => isWithinMargin(name, gains[name]));
   return { ...duel, standing: isLevel ? 'level' : 'open' };
 }

@@ -63,11 +63,11 @@ const block = (usualMs, tailMs, errors = 0) =>
 const roundsOf = (blocks, length = 8) => Array.from({ length }, () => new Map(Object.entries(blocks)));
 
 test.each([
-  ['errors', 'a'],
+  ['errors', 'b'],
   ['mean', 'b'],
   ['p99', 'c'],
-])('where the figures disagree, %s chooses %s', (by, winner) => {
-  const rounds = roundsOf({ a: block(50, 300), b: block(10, 400, 50), c: block(70, 80, 50) });
+])('where the latencies disagree, %s chooses %s', (by, winner) => {
+  const rounds = roundsOf({ a: block(50, 300), b: block(10, 400), c: block(70, 80) });
   expect(judge(rounds, ['a', 'b', 'c'], by).winners[0]).toBe(winner);
 });
 

@@ -25,7 +25,8 @@ export function parseJsonLine(line: string, unused: Set<string>): Parsed {
   let namesMethod = false;
   for (const [key, value] of entries) {
     const field = fieldOf(key.replace(/^request\./, ''));
-    if (field !== undefined && typeof value !== 'object') fields[field] ??= `${value as string | number}`.trim();
+    if (field !== undefined && typeof value !== 'object')
+      fields[field] ??= `${value as string | number}`.trim();
     else if (!['headers', 'header', 'body'].includes(key)) {
       namesMethod ||= typeof value === 'string' && isMethod(value);
       if (unused.size < maxNamedKeys) unused.add(/^[\w.@-]{1,32}$/.test(key) ? key : '…');
@@ -41,7 +42,8 @@ export function parseJsonLine(line: string, unused: Set<string>): Parsed {
   if ('problem' in headers) return headers;
   if (typeof body !== 'string') return body;
   const isJson = typeof (entries.get('body') ?? '') !== 'string';
-  const type = isJson && !headers.some((one) => /^content-type:/i.test(one)) ? ['Content-Type: application/json'] : [];
+  const type =
+    isJson && !headers.some((one) => /^content-type:/i.test(one)) ? ['Content-Type: application/json'] : [];
   return { ...request, headers: [...headers, ...type], ...(body !== '' && { body }) };
 }
 

@@ -11,10 +11,13 @@ export interface FormatOptions {
 }
 
 /** A container's output mixes these lines with the access log. */
-export const message = { problem: "it is a message of nginx's error log or of its container, and not of the access log" };
+export const message = {
+  problem: "it is a message of nginx's error log or of its container, and not of the access log",
+};
 const messageStart = /^[\d/]{10} [\d:]{8} \[[a-z]+\] \d+#|^(?:\/docker-entrypoint|\d\d-[\w-]+)\.(?:env)?sh: /;
 /** What `docker compose logs`, `kubectl logs --prefix` and their timestamps put before a line. */
-const containerPrefix = /^(?:[\w.-]+ +\| |\[pod\/\S+\] )?(?:\d{4}-\d\d-\d\dT[\d:.]+Z (?:std(?:out|err) F )?)?/;
+const containerPrefix =
+  /^(?:[\w.-]+ +\| |\[pod\/\S+\] )?(?:\d{4}-\d\d-\d\dT[\d:.]+Z (?:std(?:out|err) F )?)?/;
 const listed = new RegExp(`^(?:(${methods})\\s+)?((?:/|https?://).*?)(?: HTTP/[\\d.]+)?$`, 'i');
 /** nginx accepts a request line and each header of up to 8 KiB. */
 const maxLineLength = 24_000;
@@ -30,7 +33,9 @@ export class LineReader {
   constructor(firstLines: readonly string[], { logFormat, knownFormats = [] }: FormatOptions) {
     const lines = firstLines.map(unwrap).filter(({ bare }) => bare !== '' && !messageStart.test(bare));
     const countOf = (format: LogFormat): number => lines.filter((line) => matchLog(format, line)).length;
-    const [own, named] = [knownFormats, namedFormats].map((all) => all.flatMap((one) => compileFormat(one) ?? []));
+    const [own, named] = [knownFormats, namedFormats].map((all) =>
+      all.flatMap((one) => compileFormat(one) ?? []),
+    );
     const formats = [...(own ?? []), ...(named ?? [])];
     const counts = formats.map(countOf);
     const most = Math.max(...counts);
@@ -52,7 +57,8 @@ export class LineReader {
       for (const name of this.format.unused) this.unusedFields.add(name);
       return this.counted(this.format.name, toRequest(logged, true));
     }
-    if (this.takesJson && bare.startsWith('{')) return this.counted('JSON', parseJsonLine(bare, this.unusedFields));
+    if (this.takesJson && bare.startsWith('{'))
+      return this.counted('JSON', parseJsonLine(bare, this.unusedFields));
     if (/^\[\s*(?:\{|$)/.test(bare))
       return { problem: 'it begins a JSON array. Write one object on each line, as `jq -c ".[]"` does' };
     if (bare.length > maxLineLength) return { problem: `it has more than ${maxLineLength} characters` };
@@ -91,7 +97,10 @@ function matchLog(format: LogFormat, { whole, bare }: Line): Fields | undefined 
 }
 
 function matchList(line: string): Fields | undefined {
-  const text = line.replace(/\s#.*/, '').trim().replace(/^"(.*)"$/, '$1');
+  const text = line
+    .replace(/\s#.*/, '')
+    .trim()
+    .replace(/^"(.*)"$/, '$1');
   const [, method = 'GET', path] = listed.exec(text) ?? [];
   // A path with a tab or a protocol in it is a line of a log in some other format.
   return path === undefined || /\t| HTTP\/\d/.test(path) ? undefined : { method, path };

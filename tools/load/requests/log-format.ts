@@ -55,8 +55,10 @@ function patternOf(name: string, next: string): string {
   const end = next === '' ? '' : RegExp.escape(next);
   // nginx lists a value for each server that it has tried.
   if (name.startsWith('upstream_')) return `[^\\s${end}]*(?:(?:, | : )[^\\s${end}]+)*`;
-  if (next === ' ') return /^(?:sent_)?http_(?!host)|^remote_user/.test(name) ? '.{0,1000}?' : '\\S*';
-  if (/uri$|^args$|^query_string$/.test(name)) return name === 'uri' ? '/[^?\\s]*' : name.endsWith('uri') ? '/\\S*?' : '\\S*?';
+  if (/^(?:uri|args|query_string)$|_uri$/.test(name))
+    return name === 'uri' ? '/[^?\\s]*' : name.endsWith('uri') ? '/\\S*?' : '\\S*?';
+  // A client chooses these values, and may put spaces into them.
+  if (next === ' ') return /^(?:sent_)?http_(?!host)|^remote_user/.test(name) ? '[^"]{0,1000}?' : '\\S*';
   return next === '' ? '.*?' : `[^${end}]*`;
 }
 
@@ -78,7 +80,9 @@ export function compileFormat({ name, text }: FormatText): LogFormat | undefined
   const pattern = new RegExp(`^${source}$`, 's');
   return {
     name,
-    unused: names.filter((one) => fieldOf(one) === undefined && /^(?:http_|cookie_|request_body$|further_)/.test(one)),
+    unused: names.filter(
+      (one) => fieldOf(one) === undefined && /^(?:http_|cookie_|request_body$|further_)/.test(one),
+    ),
     match(line) {
       const values = pattern.exec(line);
       if (values === null) return undefined;

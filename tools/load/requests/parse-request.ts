@@ -44,7 +44,9 @@ export type Field = keyof typeof fieldNames;
 export type Fields = Partial<Record<Field, string>>;
 
 const fieldsByName = new Map(
-  Object.entries(fieldNames).flatMap(([field, names]) => names.split(' ').map((name) => [name, field as Field])),
+  Object.entries(fieldNames).flatMap(([field, names]) =>
+    names.split(' ').map((name) => [name, field as Field]),
+  ),
 );
 export const fieldOf = (name: string): Field | undefined => fieldsByName.get(name);
 
@@ -66,7 +68,8 @@ export function toRequest(fields: Fields, isLogged: boolean): Parsed {
   // Only the named servers get requests, whatever host a line names.
   const [origin = '', targetHost] = /^https?:\/\/([^/?]*)\/?/i.exec(target) ?? [];
   const query = target.includes('?') ? '' : (fields.query ?? '').replace(/^[-?]$|^\?/, '');
-  const path = (origin === '' ? target : `/${target.slice(origin.length)}`) + (query === '' ? '' : `?${query}`);
+  const path =
+    (origin === '' ? target : `/${target.slice(origin.length)}`) + (query === '' ? '' : `?${query}`);
   if (!path.startsWith('/')) return { problem: 'its path does not begin with /' };
   if (/[\0\ufffd\p{Surrogate}]/u.test(path)) return { problem: 'its path is not text in UTF-8' };
   const logged = toLogged(fields, fields.host ?? (isLogged ? targetHost : undefined));

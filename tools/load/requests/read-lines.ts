@@ -35,7 +35,11 @@ async function unpack(stream: Readable): Promise<AsyncIterable<Buffer>> {
     yield* chunks;
   }
   const magic = first.done === true ? '' : first.value.toString('hex', 0, 4);
-  const create = magic.startsWith('1f8b') ? createGunzip : magic === '28b52ffd' ? createZstdDecompress : undefined;
+  const create = magic.startsWith('1f8b')
+    ? createGunzip
+    : magic === '28b52ffd'
+      ? createZstdDecompress
+      : undefined;
   // The reader of the last stream gets the error of any stream.
   return create === undefined ? all() : pipeline(Readable.from(all()), create(), () => undefined);
 }

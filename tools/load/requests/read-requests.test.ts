@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
-import { describeRequests, maxSampled, readRequests } from './read-requests.js';
+import { describeRequests, readRequests } from './read-requests.js';
 import { toKinds } from './request-kinds.js';
+import { maxSampled } from './samples.js';
 
 const folder = newTempFolder();
 
@@ -27,13 +28,14 @@ const log = [
 test.each([
   ['plain', log],
   ['gzipped', gzipSync(log)],
+  ['packed with zstd', zstdCompressSync(log)],
   ['two gzipped files in a row', Buffer.concat([gzipSync(log.slice(0, 50)), gzipSync(log.slice(50))])],
   ['saved by Windows', Buffer.from(`\uFEFF${log.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['with the prefix of a container', log.replace(/^(?=.)/gm, 'nginx-1  | shop.test:443 ')],
   ['wrapped by Docker', log.replace(/.+/g, (line) => JSON.stringify({ log: `${line}\n`, stream: 'stdout' }))],
 ])('reads an access log: %s', async (_, content) => {
   const { requests, counts } = await read(content);
-  expect(requests).toEqual([
+  expect(requests).toMatchObject([
     { method: 'GET', path: '/search?q=%E8%8C%B6', statuses: [200] },
     { method: 'HEAD', path: '/old', statuses: [302] },
     { method: 'GET', path: '/scan', statuses: [404] },
@@ -56,7 +58,7 @@ test('reads a list of paths', async () => {
   ]);
 });
 
-test('finds the method of a JSON log under any key', async () => {
+test('finds the method of a JSON log under its usual keys', async () => {
   const lines = [
     { http_method: 'DELETE', uri: '/users/7' },
     { verb: 'post', uri: '/cart' },
@@ -74,7 +76,7 @@ test('reads JSON lines and an access log in JSON, and sends writes only if they 
     { path: '/smuggled', headers: { a: 'b\r\n\r\nDELETE / HTTP/1.1' } },
   ];
   const text = lines.map((line) => JSON.stringify(line)).join('\n');
-  expect((await read(text)).counts.leftOut).toEqual({ writes: 1, otherPaths: 0, unreadable: 1 });
+  expect((await read(text)).counts.leftOut).toMatchObject({ writes: 1, unreadable: 1 });
   expect((await read(text, { allowWrites: true })).requests).toEqual([
     {
       method: 'POST',
@@ -85,6 +87,24 @@ test('reads JSON lines and an access log in JSON, and sends writes only if they 
     { method: 'GET', path: '/b', headers: [], statuses: [404] },
     { method: 'GET', path: '/c?d=1', headers: [] },
   ]);
+});
+
+test("leaves out what nginx has served and what the user skips, and knows the log's rate", async () => {
+  const lines = [
+    '0 GET /static/a -',
+    '0 GET /api/1/a b:1',
+    '1 GET /api/2/b b:1',
+    '1 GET /api/3/a b:1',
+    '3 GET /shop b:1',
+  ];
+  const { requests, counts } = await read(lines.map((line) => `179914320${line}`).join('\n'), {
+    logFormat: '$msec $request_method $request_uri $upstream_addr',
+    needsUpstream: true,
+    only: ['/api', '/static'],
+    skip: ['/api/*/b'],
+  });
+  expect(requests.map(({ path }) => path)).toEqual(['/api/1/a', '/api/3/a']);
+  expect(counts).toMatchObject({ rate: 0.5, leftOut: { servedByNginx: 1, otherPaths: 2 } });
 });
 
 test('samples the whole of a long file evenly', async () => {

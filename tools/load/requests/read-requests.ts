@@ -71,7 +71,8 @@ export async function readRequests(
     unusedFields: [...unusedFields],
     rate: lastMs > firstMs ? (1_000 * usable) / spanMs : undefined,
   };
-  if (usable === 0) throw new Failure([`${file} has no request to send.`, ...describeLeftOut(counts)].join(' '));
+  if (usable === 0)
+    throw new Failure([`${file} has no request to send.`, ...describeLeftOut(counts)].join(' '));
   return { requests, counts };
 }
 
@@ -99,7 +100,8 @@ async function readByFormat(
 }
 
 function toPathPattern(prefixes: readonly string[] | undefined): RegExp | undefined {
-  const toSource = (prefix: string): string => toRequestTarget(prefix).split('*').map(RegExp.escape).join('[^/]*');
+  const toSource = (prefix: string): string =>
+    toRequestTarget(prefix).split('*').map(RegExp.escape).join('[^/]*');
   return prefixes && new RegExp(`^(?:${prefixes.map(toSource).join('|')})`);
 }
 

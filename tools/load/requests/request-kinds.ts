@@ -59,7 +59,10 @@ export function toKinds(
 }
 
 /** Returns the groups, the largest first. Rare groups move up one segment at a time. */
-export function groupRequests(requests: readonly ParsedRequest[], isTyped: boolean): [string, ParsedRequest[]][] {
+export function groupRequests(
+  requests: readonly ParsedRequest[],
+  isTyped: boolean,
+): [string, ParsedRequest[]][] {
   const groupBy = (names: readonly string[]): [string, ParsedRequest[]][] => {
     const groups = new Map<string, ParsedRequest[]>();
     for (const [index, request] of requests.entries()) {

@@ -7,7 +7,7 @@ import type { Candidate } from './nginx/candidate.js';
 import { readComplaints, renderHarness, triedHeader, type Complaint, type Harness } from './nginx/harness.js';
 import { ConfigProblem } from './nginx/syntax.js';
 import { TemporaryNginx } from './nginx/temporary-nginx.js';
-import { newAsker, type Ask } from './replay/ask.js';
+import { newAsker, type Ask } from './nginx/ask.js';
 import { sendBlock, type MeasuredBlock } from './send-block.js';
 
 export interface TestBedOptions {

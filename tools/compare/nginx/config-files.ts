@@ -47,7 +47,7 @@ function readExactly(file: string): string {
     const bytes = stats.isFile() && stats.size <= maxBytes ? readFileSync(file) : undefined;
     // nginx takes any bytes, for example in a comment.
     if (bytes !== undefined && encodingOf(bytes) === 'utf-8' && !bytes.includes(0))
-      return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
+      return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1').replace(/\r(?!\n)/g, '\n');
   } catch (cause) {
     throw unreadableFile(file, cause);
   }

@@ -2,7 +2,7 @@
 import type { ParsedRequest } from '#load/requests/parse-request.js';
 import { groupRequests, overloadStatuses } from '#load/requests/request-kinds.js';
 import { evenShare } from './even-sequence.js';
-import { forEachAtOnce, type Ask } from './ask.js';
+import { forEachAtOnce, type Ask } from '../nginx/ask.js';
 import { keyOf } from './route-requests.js';
 
 export interface PathCheck {

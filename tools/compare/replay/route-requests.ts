@@ -7,7 +7,7 @@ import { confineCandidate } from '../nginx/harness.js';
 import { describePlace } from '../nginx/read-candidates.js';
 import { listensOf, passName } from '../nginx/site.js';
 import { named, nameOf } from '../nginx/syntax.js';
-import { forEachAtOnce, type Answer, type Ask } from './ask.js';
+import { forEachAtOnce, type Answer, type Ask } from '../nginx/ask.js';
 
 export interface LeftOut {
   /** Completes "12 requests …". */

@@ -55,6 +55,7 @@ export class LineReader {
     const logged = this.format && matchLog(this.format, line);
     if (this.format !== undefined && logged !== undefined) {
       for (const name of this.format.unused) this.unusedFields.add(name);
+      if (logged.further) this.unusedFields.add(`those after the format ${this.format.name}`);
       return this.counted(this.format.name, toRequest(logged, true));
     }
     if (this.takesJson && bare.startsWith('{'))

@@ -80,9 +80,7 @@ export function compileFormat({ name, text }: FormatText): LogFormat | undefined
   const pattern = new RegExp(`^${source}$`, 's');
   return {
     name,
-    unused: names.filter(
-      (one) => fieldOf(one) === undefined && /^(?:http_|cookie_|request_body$|further_)/.test(one),
-    ),
+    unused: names.filter((one) => fieldOf(one) === undefined && /^(?:http_|cookie_|request_body$)/.test(one)),
     match(line) {
       const values = pattern.exec(line);
       if (values === null) return undefined;

@@ -37,6 +37,7 @@ const fieldNames = {
   time: 'time_local time_iso8601 time timestamp @timestamp',
   host: 'host http_host vhost requesthost',
   client: 'remote_addr remote_ip clienthost',
+  further: 'further_fields',
   upstream: 'upstream_addr upstream_status upstream_response_time',
 } as const;
 

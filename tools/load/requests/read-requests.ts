@@ -101,7 +101,10 @@ async function readByFormat(
 
 function toPathPattern(prefixes: readonly string[] | undefined): RegExp | undefined {
   const toSource = (prefix: string): string =>
-    toRequestTarget(prefix).split('*').map(RegExp.escape).join('[^/]*');
+    toRequestTarget(prefix)
+      .split('*')
+      .map((part) => RegExp.escape(part))
+      .join('[^/]*');
   return prefixes && new RegExp(`^(?:${prefixes.map(toSource).join('|')})`);
 }
 

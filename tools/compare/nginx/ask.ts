@@ -1,7 +1,7 @@
 /** Sends single requests to the temporary nginx, outside of any measurement. */
 import { Agent, request as send } from 'node:http';
 import type { ParsedRequest } from '#load/requests/parse-request.js';
-import { triedHeader } from '../nginx/harness.js';
+import { triedHeader } from './harness.js';
 
 export interface Answer {
   /** 0 if there was no response. */

@@ -6,9 +6,9 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { newTempFolder } from '../../support/run/temp-folder.js';
-import { newCertificateForTest } from '../integration/certificate-for-test.js';
-import { compare, OwnServer } from './own-servers-for-test.js';
+import { newTempFolder } from '../../../support/run/temp-folder.js';
+import { newCertificateForTest } from '../../integration/certificate-for-test.js';
+import { compare, OwnServer } from '../own-servers-for-test.js';
 
 const folder = newTempFolder();
 const short = [

@@ -1,22 +1,32 @@
 /** Measures each server alone, and derives the weights and the rate of a comparison. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { median } from '#load/median.js';
 import type { OwnServer } from './nginx/candidate.js';
 import { sum } from './rule/figures.js';
 import type { NginxBlock } from './test-bed.js';
 
 export interface AloneResult extends OwnServer {
-  /** Mean latency of one request at a time. */
+  /** Median latency of one request at a time. */
   readonly latencyMs: number;
   /** Responses per second. */
   readonly capacity: number;
   /** True if the search ended before the server was full, so the capacity is only a lower bound. */
   readonly isAtCeiling: boolean;
+  /** The lowest and the highest result of the long probes, if there were several. */
+  readonly capacityRange?: { readonly min: number; readonly max: number };
+  /** False if the capacity is only a rough figure, which another run may miss by more than 15 %. */
+  readonly isRepeatable: boolean;
   /** Present if the server gave no correct response at all. */
   readonly error?: string;
 }
 
 /** Sends a closed loop to one server. */
-export type Probe = (server: OwnServer, connections: number, durationMs: number) => Promise<NginxBlock>;
+export type Probe = (
+  server: OwnServer,
+  connections: number,
+  durationMs: number,
+  warmUpMs?: number,
+) => Promise<NginxBlock>;
 
 export interface SearchLimits {
   /** No probe sends more requests per second. */
@@ -31,6 +41,10 @@ const maxProbeConnections = 1_024;
 const connectionFactor = 4;
 /** A step that gains less than this factor has mostly lengthened the queue. */
 const minGain = 2;
+/** A full server gets long probes, until the standard error of their mean is at most the share `maxError` of it. */
+const steady = { warmUpMs: 400, minLengthMs: 2_000, maxProbes: 5, maxError: 0.04 } as const;
+/** A server was not full yet if twice the connections gain this factor. */
+const minLateGain = 1.25;
 const maxOverloadShare = 0.05;
 /** A server is broken only if it fails for this long. A stall, a burst of errors or a quick restart is over by then. */
 const patienceMs = 5_000;
@@ -42,8 +56,8 @@ const minWeightRatio = { ofCapacities: 1.4, ofLatencies: 2 } as const;
 const maxWeight = 100;
 /** Above this share of the sum of the capacities, queues grow under every strategy. */
 const maxUtilization = 0.75;
-/** A capacity is an estimate, so the weakest server must get somewhat more before it surely has a queue. */
-const overfill = 1.2;
+/** A capacity is an estimate, so the weakest server must get clearly more before a short block shows its queue. */
+const overfill = 1.5;
 
 /**
  * Returns the first block with a correct response, or else a description of the failure.
@@ -108,11 +122,11 @@ async function* searchCapacity(
   while (light.length < 2) {
     const block = await awaitResponse(server, probe, minDurationMs);
     if (typeof block === 'string')
-      return { ...server, latencyMs: 0, capacity: 0, isAtCeiling: false, error: block };
+      return { ...server, latencyMs: 0, capacity: 0, isAtCeiling: false, isRepeatable: false, error: block };
     light.push(block);
     yield;
   }
-  const latencyMs = Math.min(...light.map(({ total }) => total.meanMs));
+  const latencyMs = Math.min(...light.map(({ total }) => median(total.latenciesMs)));
   const durationMs = Math.max(minDurationMs, 2.5 * latencyMs);
   const rateOf = (block: NginxBlock, count: number): number => {
     const rate = estimateRate(block, count);
@@ -137,10 +151,57 @@ async function* searchCapacity(
     }
     const isFull = !blocks.some(hasGained);
     capacity = Math.max(capacity, ...blocks.map((block) => rateOf(block, connections)));
-    if (isFull && capacity < ceiling) return { ...server, latencyMs, capacity, isAtCeiling: false };
+    if (isFull && capacity < ceiling) {
+      const rough = { ...server, latencyMs, capacity, isAtCeiling: false, isRepeatable: false };
+      return blocks.some(isRejecting)
+        ? rough
+        : yield* watchFull(rough, probe, connections / 2, { ceiling, untilMs });
+    }
     connections *= connectionFactor;
   }
-  return { ...server, latencyMs, capacity: Math.min(capacity, ceiling), isAtCeiling: true };
+  return {
+    ...server,
+    latencyMs,
+    capacity: Math.min(capacity, ceiling),
+    isAtCeiling: true,
+    isRepeatable: true,
+  };
+}
+
+/** Counts the responses of a server that always has a queue. The short probes of the search are too noisy for that. */
+async function* watchFull(
+  rough: AloneResult,
+  probe: Probe,
+  firstConnections: number,
+  { ceiling, untilMs }: SearchLimits,
+): AsyncGenerator<undefined, AloneResult> {
+  const warmUpMs = Math.max(steady.warmUpMs, 2 * rough.latencyMs);
+  const lengthMs = Math.max(steady.minLengthMs, 10 * rough.latencyMs);
+  let [result, connections] = [rough, firstConnections];
+  let rates: number[] = [];
+  for (
+    let probes = 0;
+    probes < steady.maxProbes && !result.isRepeatable && performance.now() < untilMs;
+    probes++
+  ) {
+    const block = await probe(rough, connections, lengthMs, warmUpMs);
+    yield;
+    const rate = (1_000 * block.successesMs.filter((atMs) => atMs >= 0 && atMs < lengthMs).length) / lengthMs;
+    if (isRejecting(block) || rate === 0) break;
+    if (rate > 0.95 * ceiling) return { ...rough, capacity: ceiling, isAtCeiling: true, isRepeatable: true };
+    // A single probe does not show that it has filled the server.
+    const mayGain = rates.length === 0 || (rates.length === 1 && rate > minLateGain * sum(rates));
+    rates = mayGain ? [rate] : [...rates, rate];
+    if (mayGain) connections = Math.min(maxProbeConnections, 2 * connections);
+    const capacity = sum(rates) / rates.length;
+    const error = Math.sqrt(
+      sum(rates.map((one) => (one - capacity) ** 2)) / (rates.length * (rates.length - 1)),
+    );
+    const capacityRange = { min: Math.min(...rates), max: Math.max(...rates) };
+    const isRepeatable = error <= steady.maxError * capacity;
+    result = { ...rough, capacity, ...(!mayGain && { capacityRange, isRepeatable }) };
+  }
+  return result;
 }
 
 export function isRejecting({ total }: NginxBlock): boolean {
@@ -179,9 +240,8 @@ export function proposeWeights(servers: readonly AloneResult[]): number[] {
 
 /** Returns a rate at which round-robin overfills the weakest server, and at which all servers together have room. */
 export function proposeRate(servers: readonly AloneResult[]): number {
-  const capacities = servers.map(({ capacity }) => capacity);
-
-  const fillsWeakest = servers.length * Math.min(...capacities);
+  const capacities = servers.filter(({ isBackup }) => !isBackup).map(({ capacity }) => capacity);
+  const fillsWeakest = capacities.length * Math.min(...capacities);
   return Math.max(
     1,
     Math.round(Math.min(ceilingRate, maxUtilization * sum(capacities), overfill * fillsWeakest)),

@@ -50,6 +50,30 @@ export function describeGains({ gains }: Duel, by: FigureName): string[] {
   });
 }
 
+/** Like `describeGains`, but with the measured factor. A race ends as soon as an interval excludes zero, so its end says little. */
+export function describeFactors({ gains }: Duel, by: FigureName): string[] {
+  const names = orderOf(by).filter(
+    (name) => name !== 'errors' || gains.errors.rival + gains.errors.candidate > 0,
+  );
+  return names.map((name) => {
+    const { rival, candidate } = gains[name];
+    const sign = clearSignOf(name, gains[name]);
+    const factor =
+      candidate > 0 && rival > 1.5 * candidate ? `${(rival / candidate).toFixed(1)} times lower, ` : '';
+    const open =
+      Math.abs(rival - candidate) > marginOf(name, rival) ? 'not proven in this run' : 'about the same';
+    const remark = sign === 0 ? open : sign > 0 ? 'a proven gain' : 'a proven loss';
+    return `${figureLabels[name]} ${withUnit(name, candidate)} instead of ${withUnit(name, rival)} (${factor}${remark})`;
+  });
+}
+
+/** The first figure with a clear gain, such as `Mean latency falls from 250 to 63.0 ms.` */
+export function describeMainGain({ gains }: Duel, by: FigureName): string {
+  const name = orderOf(by).find((one) => clearSignOf(one, gains[one]) > 0) ?? by;
+  const subject = { errors: 'Errors fall', mean: 'Mean latency falls', p99: 'The p99 latency falls' }[name];
+  return `${subject} from ${amount(name, gains[name].rival)} to ${withUnit(name, gains[name].candidate)}.`;
+}
+
 /** Such as `0.2 points of errors, 2.0 ms of mean latency, or 9.5 ms of p99 latency`. */
 export function describeMargins({
   errors,

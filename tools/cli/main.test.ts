@@ -33,6 +33,7 @@ describe('command line', () => {
       'evolution',
       'backup',
       'restore',
+      'aside',
       'move-to-volumes',
       'doctor',
       'secrets',

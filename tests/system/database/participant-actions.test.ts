@@ -323,7 +323,7 @@ describe('the migrations of the fence', () => {
     query(
       sql,
       `SELECT table_name, column_name, data_type, is_nullable, column_default FROM information_schema.columns
-       WHERE table_schema = '${schema}' AND table_name NOT IN ('accounts', 'entries', 'holds', 'transfers', 'closed_ids', 'migrations', 'participant_migrations')
+       WHERE table_schema = '${schema}' AND table_name NOT IN ('accounts', 'entries', 'holds', 'transfers', 'closed_ids', 'known_addresses', 'migrations', 'participant_migrations')
        ORDER BY 1, 2`,
     );
 

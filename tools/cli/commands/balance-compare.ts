@@ -10,7 +10,7 @@ import { describeOwnReport, renderOwnReport } from '#compare/report/own-report.j
 import { figureNames } from '#compare/rule/figures.js';
 import { defaultBudgetMs } from '#compare/rule/race.js';
 import { withCleanup } from '#shop-access/cleanup.js';
-import { splitList } from '#input/half-width.js';
+import { splitList, toHalfWidth } from '#input/half-width.js';
 import { arrivalKinds } from '#load/load-plan.js';
 import { duration, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
@@ -37,7 +37,7 @@ const repeatable = (text: string, earlier: readonly string[] | undefined): strin
 const readWeights = (text: string): number[] => splitList(text).map((part) => wholeNumber(1, 1_000)(part));
 
 function readSpeed(text: string): number {
-  const speed = Number(text.replace(/[x×]$/, ''));
+  const speed = Number(toHalfWidth(text).replace(/[x×]$/, ''));
   if (speed >= 0.01 && speed <= 10_000) return speed;
   throw new InvalidArgumentError('It must be a number from 0.01 to 10000.');
 }

@@ -3,6 +3,7 @@ import { z } from 'zod';
 
 import { Failure } from '#client/failure.js';
 import { isServerFolder } from '#launcher/state/replace-data.js';
+import type { ClusterBackup } from './backup.js';
 import { clustersOfFolders, listServerFolders, type ServerFolder } from './server-copies.js';
 import { bash, type Shell } from './shell.js';
 import { joinCounts, type OrderCounts } from './sql.js';
@@ -128,6 +129,16 @@ export async function listServersOf({ name, parts }: AsideSet): Promise<ServerFo
   return found.flat();
 }
 
+/** Opens every database of a temporary copy on this volume, and counts the orders. */
+export async function countCopy(volume: Volume, cluster: ClusterBackup, major: number): Promise<OrderCounts> {
+  const folder = newUnpackFolder(volume.folder);
+  try {
+    return (await unpackCluster(volume.postgresShell(major), folder, cluster)).orders;
+  } finally {
+    await removeUnpacked(volume.shell, volume.folder, folder);
+  }
+}
+
 /**
  * Counts the orders that a restore of the set would bring back, and stores the result with the set. It opens a copy, so
  * the data of the set never changes. The caller has the lock of a restore.
@@ -138,13 +149,8 @@ export async function countSet(set: AsideSet): Promise<OrderCounts> {
   for (const cluster of clustersOfFolders(servers)) {
     const { shell: owner, major } = servers.find(({ server }) => server === cluster.copies[0]?.server)!;
     const { volume } = set.parts.find((part) => part.volume.shell === owner)!;
-    const [shell, folder] = [volume.postgresShell(major), newUnpackFolder(volume.folder)];
-    await requireSpace(shell, volume.folder, cluster.unpackedBytes);
-    try {
-      all.push((await unpackCluster(shell, folder, cluster)).orders);
-    } finally {
-      await removeUnpacked(volume.shell, volume.folder, folder);
-    }
+    await requireSpace(volume.postgresShell(major), volume.folder, cluster.unpackedBytes);
+    all.push(await countCopy(volume, cluster, major));
   }
   const { name, setAsideAt, serverCount, parts } = set;
   const text = JSON.stringify({ setAsideAt, serverCount, orders: Object.fromEntries(joinCounts(all)) });

@@ -150,12 +150,15 @@ async function replace(
     if (hasData)
       await confirm({ backup, restored, present: await site.countOrders().catch(() => undefined) });
     const isNew = before === undefined || before.phase === 'installed';
+    const sets = (await findSets(site.volumes)).map(({ name }) => name);
     const note: RestoreNote = {
       sources: [...sources],
       backupId: backup.id,
       orders: Object.fromEntries(restored),
       aside: isNew ? newSetName() : before.aside,
-      earlier: [...(before?.earlier ?? []), ...(isNew && before ? [before.aside] : [])],
+      earlier: [...(before?.earlier ?? []), ...(isNew && before ? [before.aside] : [])].filter((name) =>
+        sets.includes(name),
+      ),
       phase: isNew ? 'announced' : before.phase,
     };
     await site.writeNote(note);

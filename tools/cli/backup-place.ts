@@ -1,6 +1,6 @@
 /** Finds the shop that `backup`, `restore`, `aside` and `move-to-volumes` work on. */
 import { existsSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { Option, type Command } from 'commander';
 
 import { isSetName } from '#backup/aside-sets.js';
@@ -71,6 +71,10 @@ export async function openSite(place: Place, progress: Progress): Promise<Restor
   if (place.kind !== 'machine')
     return new ContainerSite(place.kind === 'compose' ? place.shop : await place.shop.open(), progress);
   const state = findStateFolder(place.state);
+  if (state === undefined && existsSync(join(place.state, 'secrets')))
+    throw new Failure(
+      `${place.state} has lost its identity.json. See "A damaged identity" in docs/reference/launcher.md.`,
+    );
   if (state === undefined)
     throw new Failure(`No shop has run in ${place.state}. Name its folder with --state.`);
   return new MachineSite(state, progress);

@@ -6,6 +6,7 @@ export const diskFullAdvice = `The disk is full. ${freeSpace}.`;
 const causes: Readonly<Record<string, string>> = {
   ENOSPC: `the disk is full. ${freeSpace}`,
   EDQUOT: `your quota of the disk is used up. ${freeSpace}`,
+  EFBIG: 'the file is too large for its file system, or for `ulimit -f`',
   EROFS: 'the file system is read-only',
   EACCES: 'permission denied',
   EIO: 'the disk reports an error',

@@ -212,6 +212,8 @@ describe('a stopped shop', () => {
     expect((await backUp(shop, file)).secrets).toHaveLength(4);
     expect(lstatSync(file).isSymbolicLink()).toBe(true);
     rmSync(log);
+    mkdirSync(log);
+    await expectRefusal(backupArguments(shop, file), 'the data of postgres-1 cannot be opened');
     renameSync(otherDisk, log);
     // A kill has left the only server in the folder that was to be set aside.
     const aside = join(replacementOf(state), 'aside-killed');

@@ -1,6 +1,7 @@
 import Fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { admitRequest } from '#service-kit/http/admission-hooks.js';
+import { followEnd } from '#service-kit/http/streams.js';
 import { Admission, tickMs } from '#service-kit/overload/admission.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newMetricsForTest } from './postgres-for-test.js';
@@ -23,9 +24,10 @@ describe('admission of requests', () => {
     admission = new Admission({ config, orderDeadlineMs: 2_000, settings: { sheds: true }, metrics });
     ticks = setInterval(() => admission.tick(0), tickMs);
     fastify = Fastify({ forceCloseConnections: true });
-    fastify.addHook('onRequest', (request, reply, next) =>
-      admitRequest(request, reply, { admission, metrics }, 'close', next),
-    );
+    fastify.addHook('onRequest', (request, reply, next) => {
+      followEnd(reply.raw);
+      admitRequest(request, reply, { admission, metrics }, next);
+    });
     bodies = 0;
     fastify.addHook('preValidation', (_request, _reply, next) => {
       bodies += 1;

@@ -1,22 +1,28 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
+import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { clusterOfMember } from '#contract/database/cluster-names.js';
 import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
 import { refuseIncompleteData } from '#launcher/state/data-folder.js';
 import { readDataFiles } from '#launcher/state/replace-data.js';
 import { findLiveRun, readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
+import { isRestoreRunning } from '#launcher/state/shop-lock.js';
 import { dataFolderOf, findStateFolder, type StateFolder } from '#launcher/state/state-folder.js';
-import { mebibytes } from '../backup.js';
+import { countCopy } from '../aside-sets.js';
+import { mebibytes, type ClusterBackup } from '../backup.js';
 import { copyClusters, countOrdersOf, packFiles } from '../copy-clusters.js';
 import { needsNoGate, type Gates } from '../running-shop.js';
+import { clustersOfFolders, listServerFolders } from '../server-copies.js';
+import { requireSpace } from '../unpack.js';
 import type { BackupSource } from '../write-backup.js';
 import {
   findRunningServer,
   listClusters,
   ownShell,
   refuseOwnDatabase,
+  volumeOf,
   type StoredCluster,
 } from './servers.js';
 import { readUpWords, stageOf } from './up-words.js';
@@ -25,6 +31,7 @@ import { readUpWords, stageOf } from './up-words.js';
 export function findMachineSource(path: string): BackupSource {
   const state = findStateFolder(path);
   if (state === undefined) throw new Failure(`No shop has run in ${path}. Name its folder with --state.`);
+  if (isRestoreRunning(state)) throw new Failure('`restore` runs on this shop. Wait for its end.');
   refuseIncompleteData(state);
   const run = readRunRecord(state);
   refuseOwnDatabase(run);
@@ -44,6 +51,7 @@ export function findMachineSource(path: string): BackupSource {
     facts: { place: 'machine', stage, postgresMajor: first.major, files },
     countOrders: running.length === 0 ? undefined : () => countOrdersOf(running),
     copy: async (writer, progress) => {
+      await requireOpening(state, stopped, progress);
       const before = stopped.map(readControlFile);
       for (const cluster of stopped)
         await progress.step(`copy ${basename(cluster.folder)}, which is stopped`, (report) =>
@@ -68,6 +76,37 @@ export function findMachineSource(path: string): BackupSource {
       return pausedMs;
     },
   };
+}
+
+/** A running server has proved that its files are complete. For a stopped server, a copy must open. */
+async function requireOpening(
+  state: StateFolder,
+  stopped: readonly StoredCluster[],
+  progress: Progress,
+): Promise<void> {
+  const volume = volumeOf(state);
+  const isStopped = (name: string): boolean => stopped.some(({ folder }) => basename(folder) === name);
+  for (const server of await listServerFolders(volume.shell, volume.folder, (name) =>
+    isStopped(name) ? name : undefined,
+  )) {
+    try {
+      await requireSpace(volume.postgresShell(server.major), volume.folder, server.bytes);
+    } catch {
+      // A shop on a full disk, or without its version of PostgreSQL, needs a backup all the more.
+      progress.line(
+        `! Whether ${server.server} opens is unknown: a trial needs space beside it, and PostgreSQL ${server.major}.`,
+      );
+      continue;
+    }
+    const [cluster] = clustersOfFolders([server]) as [ClusterBackup];
+    await progress.step(`open a copy of ${server.server}`, () =>
+      countCopy(volume, cluster, server.major).catch((error: Error) => {
+        throw new Failure(
+          `No backup was made, because the data of ${server.server} cannot be opened. ${error.message}`,
+        );
+      }),
+    );
+  }
 }
 
 /** PostgreSQL changes this file at each start. */

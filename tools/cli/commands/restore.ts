@@ -1,4 +1,5 @@
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 
 import type { AsideSet } from '#backup/aside-sets.js';
@@ -17,7 +18,7 @@ import { newProgress, type Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Release } from '#kube/release.js';
-import { findStateFolder, openStateFolder } from '#launcher/state/state-folder.js';
+import { openStateFolder } from '#launcher/state/state-folder.js';
 import {
   addPlaceOptions,
   commandAt,
@@ -76,7 +77,7 @@ async function restoreCommand(paths: string[], options: Options, command: Comman
   const source = setName ?? (await openBackup(paths, progress));
   if (typeof source !== 'string') {
     requirePlace(source, place.kind);
-    if (place.kind === 'machine' && findStateFolder(place.state) === undefined) openStateFolder(place.state);
+    if (place.kind === 'machine' && !existsSync(join(place.state, 'secrets'))) openStateFolder(place.state);
   }
   const site = await openSite(place, progress);
   const commandOf = commandAt(place);

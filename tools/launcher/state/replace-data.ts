@@ -59,7 +59,8 @@ export function replaceData(
   for (const folder of ['secrets', `${asideName}/data`, `${asideName}/secrets`])
     mkdirSync(join(prepared, folder), { recursive: true, mode: 0o700 });
   for (const [path, text] of Object.entries(files))
-    if (path === evolveFile || isDataSecret(path.replace(/^secrets\//, '')))
+    // The next start generates a secret again that was emptied.
+    if (text.trim() !== '' && (path === evolveFile || isDataSecret(path.replace(/^secrets\//, ''))))
       writeFileDurably(join(prepared, path), text, 0o600);
   execFileSync('sync', ['-f', prepared]);
   renameSync(prepared, replacementOf(state));

@@ -60,10 +60,11 @@ export function explainInterruption(
 export function describeInterruptedRestore(state: StateFolder): string | undefined {
   const note = readRestoreNote(state);
   if (note === undefined || note.isReported === true || isRestoreRunning(state)) return undefined;
-  if (note.phase === 'installed' && !existsSync(join(dataFolderOf(state), note.earlier[0] ?? note.aside)))
-    return undefined;
+  const exists = (name: string): boolean => existsSync(join(dataFolderOf(state), name));
+  const earlier = note.earlier.filter(exists);
+  if (note.phase === 'installed' && !exists(earlier[0] ?? note.aside)) return undefined;
   return explainInterruption(
-    note,
+    { ...note, earlier },
     (words) => `npx tristate restore${stateArgument(state.path)} ${words.map(shellWord).join(' ')}`,
   );
 }

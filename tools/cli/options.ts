@@ -18,6 +18,14 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
   };
 }
 
+/** Refuses a repeated option, of which commander would silently keep the last value. */
+export function onlyOnce(advice: string): (text: string, earlier: string | undefined) => string {
+  return (text, earlier) => {
+    if (earlier !== undefined) throw new InvalidArgumentError(`The option is given twice. ${advice}`);
+    return text;
+  };
+}
+
 /** Reads `20` or `20%`. */
 export function percent(min: number, max: number): (text: string) => number {
   return (text) => wholeNumber(min, max)(toHalfWidth(text).replace(/ *%$/, ''));

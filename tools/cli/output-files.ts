@@ -33,7 +33,7 @@ export function prepareOutputFiles(
   }
 }
 
-export function writeOutputFile(file: string, content: string): void {
+export function writeOutputFile(file: string, content: string | Buffer): void {
   explainErrors(file, () => writeFileSync(file, content));
 }
 

@@ -3,6 +3,7 @@ import { Option } from 'commander';
 
 import { Failure } from '#client/failure.js';
 import { namedFormats } from '#load/requests/log-format.js';
+import { onlyOnce } from './options.js';
 
 export interface RequestsOptions {
   readonly requests?: string;
@@ -19,7 +20,9 @@ export function newRequestsOptions(conflicts: string[]): Option[] {
     new Option(
       '--requests <file>',
       'requests to send: an access log (also gzip or zstd), a list of paths, or JSON lines; - for standard input',
-    ).conflicts(conflicts),
+    )
+      .argParser(onlyOnce('To replay several logs, join them: cat FILES | npx tristate … --requests -'))
+      .conflicts(conflicts),
     new Option(
       '--log-format <format>',
       `the text of nginx's log_format, or ${names} (default: the first that fits)`,

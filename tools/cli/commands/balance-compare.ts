@@ -12,7 +12,7 @@ import { defaultBudgetMs } from '#compare/rule/race.js';
 import { withCleanup } from '#shop-access/cleanup.js';
 import { splitList, toHalfWidth } from '#input/half-width.js';
 import { arrivalKinds } from '#load/load-plan.js';
-import { duration, printJson, wholeNumber } from '../options.js';
+import { duration, onlyOnce, printJson, wholeNumber } from '../options.js';
 import { prepareOutputFiles, writeOutputFile } from '../output-files.js';
 import {
   defaultTimeoutMs,
@@ -68,7 +68,9 @@ function newOwnOptions(): Option[] {
     )
       .argParser(repeatable)
       .conflicts(['scenario', 'events']),
-    option('--upstream <name>', 'the upstream to compare, if the configuration has several'),
+    option('--upstream <name>', 'the upstream to compare, if the configuration has several').argParser(
+      onlyOnce('Compare one upstream at a time.'),
+    ),
     option('--get <path...>', 'paths to request (default: /)'),
     ...newRequestsOptions(['get']),
     option('--speed <factor>', "replay the log's own bursts at this multiple of their speed")
@@ -177,7 +179,7 @@ async function compare(options: CompareOptions, command: Command): Promise<void>
   if (json) printJson({ ...report, requestCounts });
   else process.stdout.write(`\n${describeOwnReport(report)}\n`);
   if (html !== undefined) writeOutputFile(html, renderOwnReport(report, measured));
-  if (diff !== undefined) writeOutputFile(diff, report.diff);
+  if (diff !== undefined) writeOutputFile(diff, Buffer.from(report.diff, report.diffEncoding));
   process.exitCode = report.outcome === 'unknown' ? 2 : 0;
 }
 

@@ -189,3 +189,19 @@ test('names the version that treats a candidate as it was measured', () => {
   expect([needs('least-conn', '1.31.1'), needs('least-time', '1.31.1')]).toEqual(['1.29.7', '1.31.0']);
   expect(['1.9.9', '1.31.2'].map((version) => canDerive('least-time', base, version))).toEqual([false, true]);
 });
+
+test.each(['/etc/nginx/old.conf', '/etc/nginx/sites/shop'])(
+  'takes a pasted heading of nginx -T for %s as the comment that it is',
+  (path) => {
+    const pasted = dump.map((file) => file.replace('shop:\n', `shop:\n# configuration file ${path}:\n`));
+    expect(harnessOf(read(pasted.join('')))).toBe(harnessOf(read(dump.join(''))));
+  },
+);
+
+test('writes a diff that applies beside a comment in Latin-1', () => {
+  const base = read({ 'mine.conf': Buffer.from(`# Jürgen\n${siteWith('')}`, 'latin1') });
+  const derived = deriveCandidate('least-conn', base, tuning);
+  const { diff, diffEncoding, patchArguments } = toPatch(base.files, derived.files, true);
+  execFileSync('patch', ['--fuzz=0', ...patchArguments], { input: Buffer.from(diff, diffEncoding) });
+  expect(readFileSync(join(base.root, 'mine.conf'), 'latin1')).toMatch(/# Jürgen[^]*least_conn/);
+});

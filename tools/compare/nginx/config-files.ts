@@ -14,11 +14,14 @@ export interface ConfigFiles {
   readonly includes: ReadonlyMap<string, readonly string[]>;
   /** Sentences about files that were not found. */
   readonly remarks: readonly string[];
+  /** The output of `nginx -T` from which the texts come. Absent for files on disk. */
+  readonly dumpFile?: string;
 }
 
 const maxBytes = 16 * 2 ** 20;
 const maxIncludeDepth = 16;
 const dumpHeading = /^# configuration file (.+):\r?\n/m;
+const includeDirective = /\binclude["']?\s+(?:"([^"]+)"|'([^']+)'|([^\s;]+))/g;
 const systemFolder = '/etc/nginx';
 /** Debian's file. A site's file often includes it, and is copied without it. */
 const proxyParams = `proxy_set_header Host $http_host;
@@ -31,7 +34,7 @@ export function readConfigFiles(file: string): ConfigFiles {
   const text = readExactly(file);
   const [before = '', ...parts] = text.split(dumpHeading);
   // Before the first file, `nginx -T 2>&1` has nginx's messages.
-  if (parts.length > 0 && !/[;{]\s*$/m.test(before)) return readDump(parts);
+  if (parts.length > 0 && !/[;{]\s*$/m.test(before)) return { ...readDump(parts), dumpFile: file };
   const own = readTree(resolve(file), text);
   // The file of a site may leave its upstream to another file of the configuration.
   const main = [1, 2].map((levels) => resolve(file, '../'.repeat(levels), 'nginx.conf')).find(existsSync);
@@ -54,23 +57,41 @@ function readExactly(file: string): string {
   return readTextFile(file, maxBytes);
 }
 
+/** Returns the encoding in which `readExactly` has read this file. A diff must have the same bytes. */
+export function encodingOfFile({ dumpFile }: ConfigFiles, path: string): 'utf8' | 'latin1' {
+  const source = dumpFile ?? path;
+  const bytes = statSync(source, { throwIfNoEntry: false })?.isFile() ? readFileSync(source) : undefined;
+  return bytes === undefined || encodingOf(bytes) !== 'utf-8' || isUtf8(bytes) ? 'utf8' : 'latin1';
+}
+
 export function realPathOf(path: string): string {
   return existsSync(path) ? realpathSync(path) : path;
 }
 
 /** @param parts the path and the text of each file in turn */
 function readDump(parts: readonly string[]): ConfigFiles {
+  const main = resolve(parts[0] ?? '');
+  const matches = (path: string, pattern: string): boolean =>
+    path === resolve(dirname(main), pattern) || matchesGlob(path, resolve(dirname(main), pattern));
   const dumped = new Map<string, string>();
+  const patterns = [main];
+  let current = main;
+  for (let index = 0; index < parts.length; index += 2) {
+    const [path, text] = [resolve(parts[index] ?? ''), parts[index + 1] ?? ''];
+    // nginx prints a file once, and after its include. Any other heading is a comment that was pasted into a file.
+    if (!dumped.has(path) && patterns.some((pattern) => matches(path, pattern)))
+      dumped.set((current = path), text);
+    else
+      dumped.set(
+        current,
+        `${dumped.get(current)}# configuration file ${parts[index]}:${text.includes('\r\n') ? '\r\n' : '\n'}${text}`,
+      );
+    for (const [, ...pattern] of text.matchAll(includeDirective)) patterns.push(pattern.join(''));
+  }
+  const find = (pattern: string): string[] =>
+    [...dumped.keys()].filter((path) => matches(path, pattern)).sort();
   // nginx adds an empty line to each file.
-  for (let index = 0; index < parts.length; index += 2)
-    dumped.set(resolve(parts[index] ?? ''), (parts[index + 1] ?? '').replace(/\r?\n$/, ''));
-  const paths = [...dumped.keys()];
-  const [main = ''] = paths;
-  const find = (pattern: string): string[] => {
-    const wanted = resolve(dirname(main), pattern);
-    return paths.filter((path) => path === wanted || matchesGlob(path, wanted)).sort();
-  };
-  return collect(main, (path) => dumped.get(path) ?? '', find);
+  return collect(main, (path) => dumped.get(path)?.replace(/\r?\n$/, '') ?? '', find);
 }
 
 function readTree(main: string, text: string): ConfigFiles {

@@ -1,8 +1,7 @@
 /** Changes the text of a configuration as its author would, and writes the change as a unified diff. */
-import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, relative } from 'node:path';
 import { diff } from 'node:util';
-import { realPathOf, type ConfigFiles } from './config-files.js';
+import { encodingOfFile, realPathOf, type ConfigFiles } from './config-files.js';
 import type { Directive, Place } from './syntax.js';
 
 export interface Edit extends Omit<Place, 'line'> {
@@ -70,9 +69,11 @@ export interface Patch {
   readonly diff: string;
   /** The arguments with which `patch` finds the files. */
   readonly patchArguments: readonly string[];
+  /** The encoding of the user's files, in which `patch` needs the diff. */
+  readonly diffEncoding: 'utf8' | 'latin1';
 }
 
-export const noPatch: Patch = { diff: '', patchArguments: [] };
+export const noPatch: Patch = { diff: '', patchArguments: [], diffEncoding: 'utf8' };
 const contextLines = 3;
 
 /** @param isEdit `after` is an edit of `before`. Otherwise its files replace those of `before` in their order. */
@@ -87,7 +88,6 @@ export function toPatch(before: ConfigFiles, after: ConfigFiles, isEdit: boolean
   const paths = changes.map(({ path }) => realPathOf(path));
   let folder = realPathOf(dirname(before.roots[0] ?? '/'));
   while (paths.some((path) => relative(folder, path).startsWith('../'))) folder = dirname(folder);
-  const mayBeLink = paths.some((path) => path.includes('-enabled/') && !existsSync(path));
   const diffs = changes.map(({ old, text }, index) => {
     const name = relative(folder, paths[index] ?? '');
     const end = name.includes(' ') ? '\t\n' : '\n';
@@ -95,7 +95,8 @@ export function toPatch(before: ConfigFiles, after: ConfigFiles, isEdit: boolean
   });
   return {
     diff: diffs.join(''),
-    patchArguments: ['-p1', '-d', folder, ...(mayBeLink ? ['--follow-symlinks'] : [])],
+    patchArguments: ['-p1', '-d', folder],
+    diffEncoding: encodingOfFile(before, changes[0]?.path ?? ''),
   };
 }
 

@@ -85,7 +85,7 @@ async function planFor(
   if (requests.length === 0)
     throw new Failure(
       `No request reaches the upstream ${candidate.upstreamName} of ${candidate.name}: ${describeLeftOut(leftOut)}. ` +
-        "Check the paths, and choose the site with --header 'Host: …' or --upstream.",
+        "If a directive is the reason, remove it from a copy of the configuration. Otherwise check the paths, and choose the site with --header 'Host: …' or --upstream.",
     );
   return { requests, leftOut, checks: [...checks.keys()] };
 }

@@ -127,7 +127,7 @@ function describeIntervals({ strategies, winners, by }: OwnResult): string {
 }
 
 function describeApplying({ needsNginx }: OwnResult): string {
-  return `Measured as shown, for nginx ${needsNginx} or newer. Save it with --diff, and apply it:`;
+  return `Measured as shown, for nginx ${needsNginx} or newer. Apply the file that --diff writes:`;
 }
 
 /** Without a diff, the advice is a text to paste. A user's file that stays as it is needs neither. */

@@ -10,7 +10,14 @@ import { paceConnections } from './pace-connections.js';
 import { queryPair } from './query-pair.js';
 import type { ServerKind } from './session-settings.js';
 import { SilentConnections, socketOf } from './silent-connections.js';
-import { hasSqlState, isConnectionFailure, sqlState, type Session, type Statement } from './sql.js';
+import {
+  isClosedDatabase,
+  hasSqlState,
+  isConnectionFailure,
+  sqlState,
+  type Session,
+  type Statement,
+} from './sql.js';
 
 // Forgotten transactions and waits for a lock must release their connection.
 const lockTimeoutMs = 2_000;
@@ -357,7 +364,7 @@ export class ServerPool {
         { cause },
       );
     // The Job that carries the data to a later stage shuts the former roles out.
-    if (hasSqlState(cause, sqlState.invalidAuthorization))
+    if (hasSqlState(cause, sqlState.invalidAuthorization) || isClosedDatabase(cause))
       return new Problem('upstream-unavailable', 'The database rejects the role', { cause });
     // A new password reaches the server and this process at different times.
     if (hasSqlState(cause, sqlState.invalidPassword))

@@ -4,7 +4,6 @@ export const sqlState = {
   checkViolation: '23514',
   invalidAuthorization: '28000',
   invalidPassword: '28P01',
-  insufficientPrivilege: '42501',
   undefinedTable: '42P01',
   invalidCatalogName: '3D000',
   invalidSchemaName: '3F000',

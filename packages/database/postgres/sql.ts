@@ -97,3 +97,11 @@ export function sqlStateOf(error: unknown): string | undefined {
 export function isConnectionFailure(state: string | undefined): boolean {
   return state === undefined || state.startsWith('08') || state.startsWith('57P') || state === '53300';
 }
+
+/**
+ * True if the role lacks the privilege CONNECT, which services/evolve/moved-databases.ts takes away. The name of the routine
+ * does not depend on the server's language (src/backend/utils/init/postinit.c).
+ */
+export function isClosedDatabase(error: unknown): error is Error {
+  return sqlStateOf(error) === '42501' && (error as { routine?: string }).routine === 'CheckMyDatabase';
+}

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from 'pino';
-import { isConnectionFailure, sqlState, sqlStateOf } from './sql.js';
+import { isClosedDatabase, isConnectionFailure, sqlState, sqlStateOf } from './sql.js';
 
 /**
  * Time for which a starting process waits for its database. It is shorter than the startup limit of a pod, so
@@ -50,7 +50,7 @@ export async function untilReachable<T>(
     try {
       return await step();
     } catch (error) {
-      if (isClosed(error)) throw new Error(`${error.message}. ${closedAdvice}`, { cause: error });
+      if (isClosedDatabase(error)) throw new Error(`${error.message}. ${closedAdvice}`, { cause: error });
       if (!isUnreachable(error) || performance.now() - sinceMs > deadlineMs) throw error;
       logger.warn({ err: error }, 'the database cannot be reached; trying again');
       await delay(pollMs);
@@ -60,15 +60,6 @@ export async function untilReachable<T>(
 
 const closedAdvice =
   'If the shop was rolled back, the data of this database has moved to a later stage. Upgrade to that stage again: see "After a rollback" in docs/reference/kubernetes.md.';
-
-/** True if the role lacks the privilege CONNECT, which services/evolve/moved-databases.ts takes away. */
-function isClosed(error: unknown): error is Error {
-  return (
-    error instanceof Error &&
-    sqlStateOf(error) === sqlState.insufficientPrivilege &&
-    error.message.startsWith('permission denied for database')
-  );
-}
 
 /** Errors of pg for a failed or broken connection have no SQLSTATE. */
 const brokenConnection = /timeout|terminated|ECONN|EPIPE|ETIMEDOUT|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH/;

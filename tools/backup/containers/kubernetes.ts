@@ -30,7 +30,10 @@ const containerStatusSchema = z.object({
 });
 const podsSchema = z.object({
   items: z.array(
-    z.object({ status: z.object({ containerStatuses: z.array(containerStatusSchema).default([]) }) }),
+    z.object({
+      metadata: z.object({ name: z.string() }),
+      status: z.object({ containerStatuses: z.array(containerStatusSchema).default([]) }),
+    }),
   ),
 });
 
@@ -131,15 +134,18 @@ export class KubernetesShop {
   private async emptyDamagedStore(): Promise<boolean> {
     const selector = ['--selector', `${this.selector},${component}=store`];
     const { items } = await this.kubectl.read(podsSchema, 'pods', ...selector);
-    const failing = items.filter(
-      ({
-        status: {
-          containerStatuses: [store],
-        },
-      }) => store?.ready === false && store.lastState.terminated?.exitCode === 1,
-    );
+    const failing = items
+      .flatMap(({ status }) => status.containerStatuses)
+      .filter(({ ready, lastState }) => !ready && lastState.terminated?.exitCode === 1);
     if (failing.length * 2 <= items.length) return false;
-    await this.kubectl.run(['delete', 'persistentvolumeclaims', ...selector, '--wait=false']);
+    const claims = items.map(({ metadata }) => `data-${metadata.name}`);
+    await this.kubectl.run([
+      'delete',
+      'persistentvolumeclaims',
+      ...claims,
+      '--ignore-not-found',
+      '--wait=false',
+    ]);
     await this.deletePods(['store']);
     return true;
   }

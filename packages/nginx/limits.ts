@@ -147,7 +147,7 @@ function connectionLimits(
   ];
 }
 
-/** The reserves of a service's limits (reserves.ts). An added service has none, since its streams are not buffered. */
+/** The reserves of a service's limits (reserves.ts). An added service has no reserve, since its streams are not buffered. */
 export function reservesOf(door: Limited, service: string, upstream: string): Reserve[] {
   const { limits, upstreams } = door;
   if (limits?.enabled !== true || !isBuiltIn(service) || !upstreams.has(upstream)) return [];

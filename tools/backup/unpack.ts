@@ -17,7 +17,7 @@ export interface UnpackedCluster {
   readonly epoch: number;
   /** The position at which the backup's log ends. */
   readonly endLsn: string;
-  /** What the operator must know about the choice among the servers of a folder. */
+  /** Sentences for the operator about the choice among the servers of a folder. */
   readonly notices: readonly string[];
 }
 

@@ -95,7 +95,7 @@ export async function planOwnServers(options: OwnServersOptions): Promise<OwnPla
       `Host: ${base.site.isPiece ? usualHost : loggedHost}`,
       ...(hasClients && client ? [`X-Forwarded-For: ${client}`] : []),
     ];
-    // Of the lines with one name, only those of the first list count.
+    // Of the lines with one name, only the lines of the first list count.
     const lists = [headers, request.headers ?? [], defaults];
     const nameOfLine = (line: string): string => line.slice(0, line.indexOf(':')).toLowerCase();
     const lines = lists.reduce((all, more) => [

@@ -64,7 +64,7 @@ export interface MeasuredBlock extends Block {
   readonly servers: ReadonlyMap<string, Tally>;
   /** By the name of the kind. */
   readonly paths: ReadonlyMap<string, Tally>;
-  /** The time of each correct response, since the beginning of the measurement. Those of the warm-up are included. */
+  /** The time of each correct response, since the beginning of the measurement. The responses of the warm-up are included. */
   readonly successesMs: readonly number[];
   /** The requests that this process has sent late, because it had no CPU time. */
   readonly late: number;

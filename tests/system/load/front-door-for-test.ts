@@ -46,7 +46,7 @@ export class FrontDoorForTest {
   ignores: (address: string, request: IncomingMessage) => boolean = () => false;
   /** Spaces at the end of each response. */
   paddingBytes = 0;
-  /** What nginx has written to its log. */
+  /** The text of nginx's log. */
   log = '';
   /** For the next configuration. */
   trustedProxies: readonly string[] = [];

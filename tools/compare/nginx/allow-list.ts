@@ -196,7 +196,7 @@ const serverParameter =
 /**
  * Returns the lines of an upstream but its zone. The baseline needs its way of balancing, so an unknown line is an error.
  *
- * @param addressOf returns the checked address for that of a `server` line
+ * @param addressOf returns the checked address for the address of a `server` line
  */
 export function confineUpstream(
   upstream: Directive,

@@ -1,4 +1,4 @@
-/** The files of a configuration: those in the output of `nginx -T`, or a file on disk with its includes. */
+/** The files of a configuration: the files in the output of `nginx -T`, or a file on disk with its includes. */
 import { isUtf8 } from 'node:buffer';
 import { existsSync, globSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, matchesGlob, resolve } from 'node:path';
@@ -96,7 +96,7 @@ function readDump(parts: readonly string[]): ConfigFiles {
 
 function readTree(main: string, text: string): ConfigFiles {
   const isWhole = named(parseConfig(text, main), 'http').length > 0;
-  // A relative include starts at the folder of nginx.conf, which lies above that of a site's file.
+  // A relative include starts at the folder of nginx.conf, which lies above the folder of a site's file.
   const folders = isWhole ? [dirname(main)] : [dirname(main), dirname(dirname(main)), systemFolder];
   const find = (pattern: string): string[] => {
     // In a copy of /etc/nginx, the includes still name the original.

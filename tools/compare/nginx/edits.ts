@@ -76,7 +76,7 @@ export interface Patch {
 export const noPatch: Patch = { diff: '', patchArguments: [], diffEncoding: 'utf8' };
 const contextLines = 3;
 
-/** @param isEdit `after` is an edit of `before`. Otherwise its files replace those of `before` in their order. */
+/** @param isEdit `after` is an edit of `before`. Otherwise its files replace the files of `before` in their order. */
 export function toPatch(before: ConfigFiles, after: ConfigFiles, isEdit: boolean): Patch {
   if (!isEdit && before.texts.size !== after.texts.size) return noPatch;
   const newTexts = [...after.texts.values()];

@@ -122,7 +122,7 @@ export function findEntry(site: Site, passes: readonly Pass[], host = ''): Entry
   return entries.sort((one, other) => other.rank - one.rank)[0];
 }
 
-/** Returns the text of each `log_format` by its name, those that an `access_log` uses first. */
+/** Returns the text of each `log_format` by its name. The formats that an `access_log` uses come first. */
 export function findLogFormats({ http }: Site): { name: string; text: string }[] {
   const used = named(flatten(http), 'access_log').map(({ words }) => words[2]);
   return named(http, 'log_format')

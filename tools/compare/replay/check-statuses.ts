@@ -12,7 +12,7 @@ export interface PathCheck {
   readonly candidate?: string;
   /** Of all requests, from 0 to 1. */
   readonly share: number;
-  /** The number of requests that were sent, and of those whose status differs from the log. */
+  /** The number of requests that were sent, and of the requests whose status differs from the log. */
   readonly checked: number;
   readonly differing: number;
   readonly differs: boolean;
@@ -31,7 +31,7 @@ export interface CheckLimits {
 const counts = { min: 3, usual: 12, max: 48 } as const;
 /** A status that an address had less often is not its usual status. And a path may differ in this share. */
 const tolerance = 0.25;
-/** A failure may be that of one server, or of one moment. */
+/** A failure may concern only one server, or only one moment. */
 const maxAttempts = 3;
 
 /** The replay has no validators and no ranges, and the code of a redirect does not change the work. */

@@ -1,4 +1,4 @@
-/** Finds the requests of a comparison: those that nginx passes to the upstream, and whose replay resembles the log. */
+/** Finds the requests of a comparison: the requests that nginx passes to the upstream, and whose replay resembles the log. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Failure } from '#client/failure.js';
 import type { ParsedRequest } from '#load/requests/parse-request.js';

@@ -14,7 +14,7 @@ export class Timeline {
   readonly lengthMs: number;
   private readonly entries: readonly { atMs: number; kind: number; choice: number }[];
 
-  /** @param requests those of the kinds */
+  /** @param requests the requests of the kinds */
   constructor(requests: readonly ParsedRequest[], speed: number, seed: number) {
     const timed = groupRequests(requests, false).flatMap(([, members], kind) =>
       members.flatMap(({ logged: { atMs } = {} }, index) =>

@@ -199,7 +199,7 @@ export function describeNotes(result: OwnResult): string[] {
   return notes;
 }
 
-/** What the advice takes for granted. */
+/** The assumptions of the advice. */
 function describeLimits({
   servers,
   strategies,

@@ -5,7 +5,7 @@ import { toRequestTarget } from '../load-target.js';
 
 export interface ParsedRequest extends RecordedRequest {
   readonly method: string;
-  /** What a log tells beside the request and its status. */
+  /** The fields of a log's line beside the request and its status. */
   readonly logged?: Logged;
 }
 

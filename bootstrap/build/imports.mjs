@@ -4,14 +4,15 @@ import { join, posix } from 'node:path';
 import { root } from '../shared/folders.mjs';
 
 /** Also finds the module of a worker thread, which its parent locates with `resolve` and an alias. */
-const importPattern = /(?:\bfrom|\bimport|\.resolve(?=\(['"]#))\s*\(?\s*['"]([.#][^'"]+)['"]/g;
+const importPattern =
+  /(?:\bfrom|\bimport|\.resolve(?=\(['"]#))\s*\(?\s*['"]((?:[.#]|tristate-shop\/)[^'"]+)['"]/g;
 
 /** The imports of each module that this process has read. A build asks for the same modules dozens of times. */
 const known = new Map();
 
 /** These files and all modules of the build that they import, directly or not, as sorted paths. */
 export function withImports(entries) {
-  const { imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const { imports, exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const aliasesChangedAtMs = statSync(join(root, 'package.json')).ctimeMs;
   // As in Node, the longest alias that matches applies.
   const aliases = Object.entries(imports)
@@ -19,6 +20,9 @@ export function withImports(entries) {
     .sort(([one], [other]) => other.length - one.length);
   const fileOf = (importer, specifier) => {
     if (specifier.startsWith('.')) return posix.join(posix.dirname(importer), specifier);
+    // The package imports its own entry points by its name, as its users do.
+    const entryPoint = exports[specifier.replace(/^tristate-shop/, '.')]?.default;
+    if (entryPoint !== undefined) return posix.normalize(entryPoint);
     const [alias, target] = aliases.find(([name]) => specifier.startsWith(name)) ?? [specifier, specifier];
     return target + specifier.slice(alias.length);
   };

@@ -45,6 +45,10 @@ describe("a program's tag", () => {
     );
   });
 
+  it("covers the modules behind the package's own entry points", () => {
+    expect(withImports(['dist/services/inventory/main.js'])).toContain('dist/packages/cache/index.js');
+  });
+
   it('has a placeholder', () => {
     expect(JSON.parse(fillInTags(JSON.stringify(pendingTags()), tags))).toEqual(tags);
   });

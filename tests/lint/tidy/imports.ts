@@ -14,18 +14,19 @@ export interface Import {
   isOnDemand: boolean;
 }
 
+const manifest = JSON.parse(
+  readFileSync(path.join(import.meta.dirname, '../../../../package.json'), 'utf8'),
+) as { name: string; imports: Record<string, string>; exports: Record<string, { default?: string }> };
+
+const sourceOf = (target: string): string => target.replace(/^\.\/(?:dist\/)?/, '');
+
 /** Folder of the sources for each alias: `#protocols` is packages/protocols. */
 const ALIASES: Record<string, string> = Object.fromEntries(
-  Object.entries(packageImports()).map(([alias, target]) => [
+  Object.entries(manifest.imports).map(([alias, target]) => [
     alias.replace('/*', ''),
-    target.replace(/^\.\/(?:dist\/)?/, '').replace('/*', ''),
+    sourceOf(target).replace('/*', ''),
   ]),
 );
-
-function packageImports(): Record<string, string> {
-  const text = readFileSync(path.join(import.meta.dirname, '../../../../package.json'), 'utf8');
-  return (JSON.parse(text) as { imports: Record<string, string> }).imports;
-}
 
 const known = new WeakMap<SourceFile, Import[]>();
 
@@ -70,6 +71,8 @@ function asLiteral(node: ts.Node | undefined): ts.StringLiteralLikeNode | undefi
 
 function targetOf(importer: string, specifier: string): string | undefined {
   if (specifier.startsWith('.')) return path.posix.join(path.posix.dirname(importer), specifier);
+  const entryPoint = manifest.exports[specifier.replace(manifest.name, '.')]?.default;
+  if (entryPoint !== undefined) return sourceOf(entryPoint);
   const alias = /^#[^/]+/.exec(specifier)?.[0];
   const folder = alias === undefined ? undefined : ALIASES[alias];
   return folder === undefined || alias === undefined ? undefined : folder + specifier.slice(alias.length);

@@ -64,6 +64,7 @@ describe('import rules', () => {
     ['services/order/main.ts', "import { x } from '#client/failure.js';", 'may not import tools/client'],
     ['tools/console/page/main.tsx', "import { x } from '#labs/lab.js';", 'may not import tools/labs'],
     ['tools/console/main.ts', "import { x } from '#launcher/plan.js';", 'may not import tools/launcher'],
+    ['packages/input/a.ts', "import { x } from 'tristate-shop/cache';", 'may not import packages/cache'],
     ['packages/new/a.ts', "import { x } from '#input/a.js';", 'packages/new may not import'],
     [
       'tools/labs/heartbeat/experiment.ts',

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { CachePerDatabase } from '#cache/cache-per-database.js';
+import { CachePerDatabase } from 'tristate-shop/cache';
 import { startPosition } from '#database/postgres/position.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { currentReading } from '#service-kit/logging/correlation.js';

@@ -1,0 +1,1 @@
+export { CachePerDatabase } from './cache-per-database.js';

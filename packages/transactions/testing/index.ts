@@ -1,0 +1,1 @@
+export { defineHandler } from '../participant/define-handler.js';

@@ -4,10 +4,10 @@ import { createDatabases, databaseEnvironment } from '#launcher/postgres/roles.j
 import type { StateFolder } from '#launcher/state/state-folder.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { migrate } from '#database/postgres/migrations.js';
-import { accountService } from '#services/account/account.module.js';
-import { coordinatorService } from '#services/coordinator/coordinator.module.js';
-import { inventoryService } from '#services/inventory/inventory.module.js';
-import { orderService } from '#services/order/order.module.js';
+import { accountMigrations } from '#services/account/account.module.js';
+import { coordinatorMigrations } from '#services/coordinator/coordinator.module.js';
+import { inventoryMigrations } from '#services/inventory/inventory.module.js';
+import { orderMigrations } from '#services/order/order.module.js';
 import { accountIds, priceMinor, productCount, skuOf } from './order-script.js';
 
 export interface LimitDatabase {
@@ -31,7 +31,7 @@ export async function createLimitDatabase(state: StateFolder, port: number): Pro
   withPassword.password = password;
   const config = { connectionString: withPassword.href, poolSize: 2, members: [], maxReplicaLagMs: 10_000 };
   const logger = { info: () => undefined } as unknown as Logger;
-  for (const { migrations } of [accountService, inventoryService, orderService, coordinatorService]) {
+  for (const migrations of [accountMigrations, inventoryMigrations, orderMigrations, coordinatorMigrations]) {
     for (const { schema, directory, table } of migrations)
       await migrate(config, schema, directory, logger, table);
   }

@@ -11,7 +11,7 @@ import { Failure } from '../shared/run-command.mjs';
 /** Where the launcher finds the services. As deep as dist/packages/service-kit/*, which look for files from there. */
 export const BUNDLES = 'dist/bundle/services';
 const COMMAND_LINE = 'dist/bundle/cli';
-const RUN_PROCESS = 'dist/packages/service-kit/process/run-process.js';
+const SERVE = 'dist/packages/service-kit/process/serve.js';
 
 /** Packages that Nest loads only where they are installed, and some that look for files beside their own. */
 const EXTERNAL = [
@@ -59,7 +59,7 @@ export function bundleServices(entries = listServiceEntries(), folder = BUNDLES,
   const unbundled = Object.entries(entries).filter(([, entry]) => !shouldBundle(entry));
   for (const [name, entry] of Object.entries(entries).filter(([, one]) => shouldBundle(one))) {
     // `evolve` imports the services' modules, so a script of its own would be bundled again after each edit of a service.
-    const isShared = name === 'evolve/main' || withImports([entry]).includes(RUN_PROCESS);
+    const isShared = name === 'evolve/main' || withImports([entry]).includes(SERVE);
     const script = isShared ? 'shared/services' : name;
     scripts[script] = { ...scripts[script], [name]: entry };
   }

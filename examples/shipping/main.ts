@@ -1,11 +1,6 @@
-import { runProcess } from '#service-kit/process/run-process.js';
-import { participantMigrations } from '#transactions/participant-migrations.js';
-import { participation } from '#transactions/participation.js';
-import { ShippingModule } from './shipping.module.js';
+import { NestFactory } from '@nestjs/core';
+import { serve, ServiceAdapter, startOptions } from 'tristate-shop/service';
+import { AppModule } from './app.module.js';
 
-await runProcess({
-  name: 'shipping',
-  migrations: participantMigrations('shipping', 'examples/shipping/adapters/migrations'),
-  extension: participation,
-  modules: () => [ShippingModule],
-});
+const app = await NestFactory.create(AppModule, new ServiceAdapter(), startOptions());
+await serve(app);

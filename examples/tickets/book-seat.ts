@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defineHandler, refuse } from '#transactions/participant/define-handler.js';
+import { defineHandler, refuse } from 'tristate-shop/participant';
 
 export const bookSeatAction = {
   participant: 'tickets',

@@ -1,13 +1,15 @@
 import { Body, Controller, Get, Param, Post, Res, UseGuards } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
-import { debitAccountAction } from '#contract/order/actions.js';
-import type { Principal } from '#service-kit/auth/tokens.js';
-import { CurrentUser } from '#service-kit/http/principal.js';
-import { UserGuard } from '#service-kit/http/user-guard.js';
-import { branchOf } from '#transactions/branches/branch.js';
-import { IdempotencyKey, threeStates } from '#transactions/client/three-states.js';
-import { Transactions, type TransactionView } from '#transactions/initiator/transactions.js';
+import {
+  branchOf,
+  debitAccountAction,
+  IdempotencyKey,
+  threeStates,
+  Transactions,
+  type TransactionView,
+} from 'tristate-shop/initiator';
+import { CurrentUser, Priority, UserGuard, type Principal } from 'tristate-shop/service';
 import { bookSeatAction } from './book-seat.js';
 
 const priceMinor = 2_500;
@@ -19,6 +21,7 @@ export class TicketsController {
   constructor(private readonly transactions: Transactions) {}
 
   @Post()
+  @Priority('order')
   async buy(
     @Body({ schema: newTicket }) { show, protocol }: z.infer<typeof newTicket>,
     @IdempotencyKey() idempotencyKey: string,

@@ -1,11 +1,25 @@
-import { Module, type OnModuleInit } from '@nestjs/common';
-import type { OrderPayload } from '#contract/order/order-action.js';
-import { runProcess } from '#service-kit/process/run-process.js';
-import { Audit, type Invariant } from '#transactions/audit/audit.js';
-import { participantMigrations } from '#transactions/participant-migrations.js';
-import { defineHandler, type HandlerDefinition } from '#transactions/participant/define-handler.js';
-import { Participant } from '#transactions/participant/participant.js';
-import { participation } from '#transactions/participation.js';
+import { Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import {
+  defineHandler,
+  ParticipantModule,
+  participantMigrations,
+  type HandlerDefinition,
+  type Invariant,
+  type OrderPayload,
+} from 'tristate-shop/participant';
+import {
+  AdmissionModule,
+  AuthModule,
+  DatabaseModule,
+  FaultsModule,
+  HeartbeatsModule,
+  serve,
+  ServiceAdapter,
+  ServiceModule,
+  startOptions,
+  TransportModule,
+} from 'tristate-shop/service';
 
 /** The tables of a service, and the rules that their rows must obey. */
 export interface Books {
@@ -19,23 +33,19 @@ export async function runParticipant(
   handler: HandlerDefinition<OrderPayload>,
   { migrations, invariants }: Books = { invariants: [] },
 ): Promise<void> {
-  @Module({})
-  class BranchModule implements OnModuleInit {
-    constructor(
-      private readonly participant: Participant,
-      private readonly audit: Audit,
-    ) {}
+  @Module({
+    imports: [
+      ServiceModule.forRoot({ name: handler.action.participant }),
+      DatabaseModule.forRoot({ migrations: participantMigrations(handler.schema, migrations) }),
+      AuthModule.forRoot(),
+      AdmissionModule.forRoot(),
+      TransportModule.forRoot(),
+      HeartbeatsModule.forRoot(),
+      FaultsModule.forRoot(),
+      ParticipantModule.forRoot({ handlers: [defineHandler(handler)], invariants }),
+    ],
+  })
+  class AppModule {}
 
-    onModuleInit(): void {
-      this.participant.register(defineHandler(handler));
-      for (const invariant of invariants) this.audit.addInvariant(invariant);
-    }
-  }
-
-  await runProcess({
-    name: handler.action.participant,
-    migrations: participantMigrations(handler.schema, migrations),
-    extension: participation,
-    modules: () => [BranchModule],
-  });
+  await serve(await NestFactory.create(AppModule, new ServiceAdapter(), startOptions()));
 }

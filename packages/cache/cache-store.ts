@@ -1,4 +1,4 @@
-import type { RedisConfig } from '#service-kit/config/process-config.js';
+import type { RedisConfig } from './redis-client.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { startTimer, type Metrics } from '#service-kit/metrics/metrics.js';
 import { isRefusedWrite, probeWrite, readPromotion, whyUnsupported } from './redis-checks.js';

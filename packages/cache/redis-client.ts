@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, type RedisOptions } from 'ioredis';
-import type { RedisConfig } from '#service-kit/config/process-config.js';
 import { scripts, type Scripts } from './scripts.js';
 
 export type ScriptedRedis = Redis & Scripts;
@@ -78,4 +77,11 @@ const withoutBrackets = (host: string): string => host.replace(/^\[|\]$/g, '');
 function withServerName(tls: ConnectionOptions, url: URL): ConnectionOptions {
   const host = withoutBrackets(url.hostname);
   return { ...tls, ...(isIP(host) === 0 && { servername: host }) };
+}
+
+export interface RedisConfig {
+  readonly url: string;
+  readonly sentinels?: readonly string[] | undefined;
+  readonly passwordFile?: string | undefined;
+  readonly caFile?: string | undefined;
 }

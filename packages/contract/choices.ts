@@ -13,6 +13,11 @@ export function isUnsafeProtocol(name: unknown): boolean {
   return name === '3pc' || name === 'none';
 }
 
+/** True for the protocols whose branches keep their locks in prepared transactions of PostgreSQL. */
+export function preparesTransactions(name: ProtocolName | undefined): boolean {
+  return name === '2pc' || name === '3pc';
+}
+
 /** Has the admin token in a request whose Authorization header belongs to a customer. It allows the unsafe protocols. */
 export const adminTokenHeader = 'X-Admin-Token';
 

@@ -22,3 +22,9 @@ export function isBuiltIn(service: ServiceName): service is BuiltInService {
 export function isApplication(service: ServiceName): boolean {
   return !['coordinator', 'control-plane', 'database-failover'].includes(service);
 }
+
+/** The shop confirms no order without these services. */
+export const neededServices: readonly ServiceName[] = ['account', 'inventory', 'coordinator', 'order'];
+
+/** During an overload, the reads of all services leave CPU time to this service. */
+export const firstServedService: ServiceName = 'order';

@@ -6,7 +6,7 @@ import type { FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn } from '#contract/service-names.js';
 import { startPage } from '#service-kit/http/start-page.js';
-import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import type { OverloadConfig } from '#service-kit/config/admission-config.js';
 import {
   addedMapLines,
   addedOf,

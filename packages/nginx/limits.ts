@@ -1,7 +1,7 @@
 import { isServiceOverloaded } from '#service-kit/overload/overload-state.js';
 import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn } from '#contract/service-names.js';
-import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import type { OverloadConfig } from '#service-kit/config/admission-config.js';
 import { bodyMapLines } from './bodies.js';
 import { passwordLimitLines, passwordZoneLines } from './passwords.js';
 import { reserveMapLines, useReserveLine, type Reserve } from './reserves.js';

@@ -16,3 +16,11 @@ export function participantMigrations(schema: string, directory?: string): Schem
     { schema, directory: 'packages/transactions/migrations', table: 'participant_migrations' },
   ];
 }
+
+/** The migrations of a service that begins transactions: those of a participant, and the tables of its intents. */
+export function initiatorMigrations(schema: string, directory?: string): SchemaMigrations[] {
+  return [
+    ...participantMigrations(schema, directory),
+    { schema, directory: 'packages/transactions/initiator/migrations', table: 'initiator_migrations' },
+  ];
+}

@@ -1,16 +1,11 @@
-import { Module, type DynamicModule, type OnModuleInit } from '@nestjs/common';
-import { Audit } from '#transactions/audit/audit.js';
-import { BooksController } from '#transactions/audit/books.controller.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { Module, type OnModuleInit } from '@nestjs/common';
+import { Audit, Participant, participantMigrations } from 'tristate-shop/participant';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
-import { BranchesController } from '#transactions/participant/branches.controller.js';
-import { Participant } from '#transactions/participant/participant.js';
-import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import type { SchemaMigrations } from '#service-kit/process/schemas.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
-import { participantMigrations } from '#transactions/participant-migrations.js';
-import { participation } from '#transactions/participation.js';
 import { AccountsController } from './api/accounts.controller.js';
 import { accountPaths } from '#contract/account/openapi.js';
+import { AccountConfig, readAccountConfig } from './config.js';
 import { PostgresAccounts } from './adapters/accounts.js';
 import { AccountAudit } from './adapters/account-audit.js';
 import { debitAccount } from './adapters/debit-account.js';
@@ -22,6 +17,7 @@ import { TransfersModule } from './transfers/transfers.module.js';
   imports: [TransfersModule],
   controllers: [AccountsController],
   providers: [
+    { provide: AccountConfig, useFactory: readAccountConfig },
     typedFactory({
       provide: PostgresAccounts,
       inject: [ContextDatabases],
@@ -38,11 +34,6 @@ export class AccountModule implements OnModuleInit {
     private readonly audit: Audit,
   ) {}
 
-  static register({ transport }: Pick<ProcessConfig, 'transport'>): DynamicModule {
-    const controllers = transport === 'rest' ? [BranchesController, BooksController] : [];
-    return { module: AccountModule, controllers };
-  }
-
   onModuleInit(): void {
     // `debitAccount` must come first. The first handler also commits or aborts the prepared batches that version 0.1
     // has left behind (see LegacyBatches), and these batches contain only debits.
@@ -51,11 +42,9 @@ export class AccountModule implements OnModuleInit {
   }
 }
 
-export const accountService: ServiceDefinition = {
-  name: 'account',
-  migrations: participantMigrations('account', 'services/account/adapters/migrations'),
-  extension: participation,
-  modules: (config) => [AccountModule.register(config)],
-};
+export const accountMigrations: readonly SchemaMigrations[] = participantMigrations(
+  'account',
+  'services/account/adapters/migrations',
+);
 
 export { debitAccount };

@@ -2,20 +2,24 @@ import {
   Inject,
   Module,
   type BeforeApplicationShutdown,
-  type DynamicModule,
   type OnApplicationBootstrap,
   type OnModuleInit,
 } from '@nestjs/common';
 import { Audit, type AuditSource } from '#transactions/audit/audit.js';
 import { RemoteAuditSource } from '#transactions/audit/audit-grpc.js';
 import { RestAuditSource } from '#transactions/audit/rest-audit-source.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { InstanceConfig } from '#service-kit/config/instance-config.js';
+import { Secrets } from '#service-kit/config/read-secrets.js';
+import { TransportConfig } from '#service-kit/config/transport-config.js';
+import { RestClientsModule } from '#service-kit/modules/rest-clients.module.js';
+import { typedFactory } from '#service-kit/process/typed-factory.js';
+import { observeStore } from '#service-kit/traffic/observe-store.js';
+import { ControlPlaneConfig, readControlPlaneConfig } from './config.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { MembershipView } from '#service-kit/membership/members-view.js';
-import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
 import { remoteRecords } from '#transactions/retention/retention-grpc.js';
 import { probeTimeoutMs } from '#protocols/failure-detector/defaults.js';
@@ -46,7 +50,62 @@ import { StoredSettings } from './adapters/stored-settings.js';
 import { probe } from './adapters/probe.js';
 
 /** The control plane: members, invariants, retention, faults and settings. */
-@Module({})
+@Module({
+  imports: [RestClientsModule],
+  controllers: [
+    ControlController,
+    BalancingController,
+    FaultsController,
+    MembersController,
+    MetricsController,
+    ProcessesController,
+    SettingsController,
+    TransactionsController,
+  ],
+  providers: [
+    typedFactory({
+      provide: ControlPlaneConfig,
+      inject: [InstanceConfig, TransportConfig, Secrets],
+      useFactory: readControlPlaneConfig,
+    }),
+    typedFactory({
+      provide: ProcessControl,
+      inject: [ControlPlaneConfig, ServiceClients, Logger],
+      useFactory: (config, clients, logger) => new ProcessControl(config, clients, logger),
+    }),
+    typedFactory({
+      provide: StoredSettings,
+      inject: [ControlPlaneConfig, Logger],
+      useFactory: ({ store }, logger) =>
+        new StoredSettings(
+          store && new StoreClient(store, (sentence, { details }) => logger.warn({ details }, sentence)),
+          logger,
+        ),
+    }),
+    typedFactory({
+      provide: ServiceMembers,
+      inject: [ControlPlaneConfig, ProcessControl, Logger],
+      useFactory: (config, control, logger) =>
+        config.service === 'control-plane' ? newServiceMembers(config, control, logger) : undefined,
+    }),
+    typedFactory({
+      provide: BalancingSettings,
+      inject: [ControlPlaneConfig, ProcessControl, ServiceMembers],
+      useFactory: (config, { audit }, members: ServiceMembers | undefined) =>
+        members && newBalancingSettings(config, members, audit),
+    }),
+    {
+      provide: BOOKS,
+      inject: [ControlPlaneConfig, { token: Audit, optional: true }, ServiceClients, RestClients],
+      useFactory: (
+        config: ControlPlaneConfig,
+        audit: Audit | undefined,
+        clients: ServiceClients,
+        rest: RestClients,
+      ) => newBooks(config, { audit: audit ?? new Audit(), clients, rest }),
+    },
+  ],
+})
 export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap, BeforeApplicationShutdown {
   static readonly openApi = controlPaths;
   private retention: Retention | undefined;
@@ -60,68 +119,15 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
     private readonly ownView: MembershipView,
     private readonly stored: StoredSettings,
     private readonly logger: Logger,
-    private readonly config: ProcessConfig,
+    private readonly config: ControlPlaneConfig,
     private readonly clients: ServiceClients,
     private readonly metrics: Metrics,
     @Inject(BOOKS) private readonly books: () => Books,
   ) {}
 
-  static register(config: ProcessConfig): DynamicModule {
-    return {
-      module: ControlPlaneModule,
-      controllers: [
-        ControlController,
-        BalancingController,
-        FaultsController,
-        MembersController,
-        MetricsController,
-        ProcessesController,
-        SettingsController,
-        TransactionsController,
-      ],
-      providers: [
-        {
-          provide: ProcessControl,
-          inject: [ServiceClients, Logger],
-          useFactory: (clients: ServiceClients, logger: Logger) =>
-            new ProcessControl(config, clients, logger),
-        },
-        {
-          provide: StoredSettings,
-          inject: [Logger],
-          useFactory: (logger: Logger) =>
-            new StoredSettings(
-              config.store === undefined
-                ? undefined
-                : new StoreClient(config.store, (sentence, { details }) =>
-                    logger.warn({ details }, sentence),
-                  ),
-              logger,
-            ),
-        },
-        {
-          provide: ServiceMembers,
-          inject: [ProcessControl, Logger],
-          useFactory: (control: ProcessControl, logger: Logger) =>
-            config.service !== 'control-plane' ? undefined : newServiceMembers(config, control, logger),
-        },
-        {
-          provide: BalancingSettings,
-          inject: [ProcessControl, ServiceMembers],
-          useFactory: ({ audit }: ProcessControl, members: ServiceMembers | undefined) =>
-            members === undefined ? undefined : newBalancingSettings(config, members, audit),
-        },
-        {
-          provide: BOOKS,
-          inject: [{ token: Audit, optional: true }, ServiceClients, RestClients],
-          useFactory: (audit: Audit | undefined, clients: ServiceClients, rest: RestClients): (() => Books) =>
-            newBooks(config, { audit: audit ?? new Audit(), clients, rest }),
-        },
-      ],
-    };
-  }
-
   onModuleInit(): void {
+    const { store } = this.config;
+    if (store !== undefined) observeStore(store.urls, this.metrics.traffic, store);
     this.restoreSettings();
     const { members, serviceServer, logger } = this;
     if (members === undefined || serviceServer === undefined) return;
@@ -132,7 +138,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
   }
 
   onApplicationBootstrap(): void {
-    const { retentionMs = Infinity, invariantsIntervalMs = 0, peers, service } = this.config;
+    const { retentionMs, invariantsIntervalMs, peers, service } = this.config;
     const log = peers.has('coordinator') ? remoteRecords('coordinator', this.clients) : undefined;
     // Only a dedicated control-plane process runs the periodic check. Below stage 10, this module runs inside every
     // instance of the monolith or the order service, and each instance would repeat the same check.
@@ -169,7 +175,7 @@ export class ControlPlaneModule implements OnModuleInit, OnApplicationBootstrap,
 }
 
 function newServiceMembers(
-  { heartbeat }: ProcessConfig,
+  { heartbeat }: ControlPlaneConfig,
   { audit, settings }: ProcessControl,
   logger: Logger,
 ): ServiceMembers {
@@ -185,7 +191,7 @@ function newServiceMembers(
 }
 
 function newBalancingSettings(
-  { balancing: configured }: ProcessConfig,
+  { balancing: configured }: ControlPlaneConfig,
   members: ServiceMembers,
   audit: AuditLog,
 ): BalancingSettings {
@@ -207,7 +213,7 @@ interface BookSources {
 
 /** Called later, when all modules have registered their books. */
 function newBooks(
-  { transport, service, services }: ProcessConfig,
+  { transport, service, services }: ControlPlaneConfig,
   { audit, clients, rest }: BookSources,
 ): () => Books {
   switch (transport) {
@@ -250,9 +256,3 @@ function localBook(audit: Audit, service: string): AuditSource {
   if (source === undefined) throw new Error(`The books of ${service} are not in this process`);
   return source;
 }
-
-export const controlPlaneService: ServiceDefinition = {
-  name: 'control-plane',
-  migrations: [],
-  modules: (config) => [ControlPlaneModule.register(config)],
-};

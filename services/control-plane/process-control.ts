@@ -1,7 +1,7 @@
 import type { FaultActed } from '#generated/tristate/control/v1/control.js';
 import type { Topology } from '#contract/control/schemas.js';
 import type { MemberView } from '#contract/membership/view.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import type { ControlPlaneConfig } from './config.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { AuditLog } from './domain/audit-log.js';
@@ -14,7 +14,7 @@ import { ControlChannels, type ControlSource } from './adapters/control-channels
 import { Coordinators } from './adapters/coordinators.js';
 import { readEventsOverHttp, type RememberedEvents } from './adapters/remembered-events.js';
 
-type Parts = Pick<ProcessConfig, 'topology' | 'peers' | 'secrets' | 'services'>;
+type Parts = Pick<ControlPlaneConfig, 'topology' | 'peers' | 'secrets' | 'services'>;
 
 /** Faults, traces and events of transactions, with the control streams to the processes. */
 export class ProcessControl {

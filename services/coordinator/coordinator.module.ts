@@ -1,14 +1,8 @@
-import {
-  Inject,
-  Module,
-  type BeforeApplicationShutdown,
-  type DynamicModule,
-  type OnModuleInit,
-} from '@nestjs/common';
+import { Inject, Module, type BeforeApplicationShutdown, type OnModuleInit } from '@nestjs/common';
 import { policyOf, type LayoutPolicy } from '#database/layout-policy.js';
 import type { ExecuteReply, ExecuteRequest } from '#generated/tristate/coordinator/v1/coordinator.js';
 import { participantsOf } from '#contract/declarations.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { InstanceConfig } from '#service-kit/config/instance-config.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
@@ -18,13 +12,14 @@ import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
 import { ParticipantChannels } from './adapters/participant-channels.js';
 import { firstTermOf } from '#transactions/participant/terms.js';
-import { Database, requireDatabase } from '#database/postgres/database.js';
-import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { Database } from '#database/postgres/database.js';
+import type { SchemaMigrations } from '#service-kit/process/schemas.js';
 import { FAILPOINTS } from '#service-kit/config/tokens.js';
 import { serveRetention } from '#transactions/retention/retention-grpc.js';
 import { systemClock } from '#transactions/runtime/clock.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { serveCoordinator } from './api/coordinator.grpc.js';
+import { CoordinatorConfig, readCoordinatorConfig } from './config.js';
 import { ActiveCoordinator, type Term } from './domain/active-coordinator.js';
 import { BranchPositions } from './domain/branch-positions.js';
 import { Leadership } from './adapters/leadership.js';
@@ -37,9 +32,8 @@ import { tracer } from '#service-kit/spans/tracer.js';
  * The coordinator of distributed transactions. A process is either active or a standby. Each time it becomes active, it
  * starts a new term, with a new log writer, a new runtime and new streams to the participants.
  */
-@Module({})
+@Module({ providers: [{ provide: CoordinatorConfig, useFactory: readCoordinatorConfig }] })
 export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdown {
-  private readonly database: Database;
   private readonly coordinator: ActiveCoordinator;
   private readonly leadership: Leadership;
   private readonly policy: LayoutPolicy;
@@ -47,8 +41,9 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
   private streams: StreamEndpoint<ExecuteRequest, ExecuteReply> | undefined;
 
   constructor(
-    database: Database | undefined,
-    private readonly config: ProcessConfig,
+    private readonly database: Database,
+    private readonly config: CoordinatorConfig,
+    private readonly instance: InstanceConfig,
     private readonly clients: ServiceClients,
     private readonly metrics: Metrics,
     @Inject(FAILPOINTS) private readonly failpoints: Failpoints,
@@ -56,16 +51,15 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
     private readonly logger: Logger,
     private readonly serviceServer: ServiceServer | undefined,
   ) {
-    this.database = requireDatabase(database);
     this.policy = policyOf(this.database);
     this.positions = this.policy.sharesPositions ? undefined : new BranchPositions();
     const door = { resume: () => this.streams?.resume(), suspend: () => this.streams?.suspend() };
     this.coordinator = new ActiveCoordinator((term) => this.openTerm(term), door, logger);
     this.leadership = new Leadership({
       sql: this.database,
-      processName: config.name,
+      processName: instance.name,
       patience: config.patience,
-      nodePatience: config.nodePatience ?? 1,
+      nodePatience: config.nodePatience,
       firstTerm: () => firstTermOf(this.database.members.epoch),
       callbacks: this.coordinator,
       failpoints,
@@ -73,10 +67,6 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       logger,
     });
     this.database.members.onEpoch(() => this.leadership.beginAgain('the database is in a new epoch'));
-  }
-
-  static register(): DynamicModule {
-    return { module: CoordinatorModule };
   }
 
   async onModuleInit(): Promise<void> {
@@ -133,7 +123,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
       connect: (inbox) =>
         (channels = new ParticipantChannels({
           clients,
-          services: participantsOf(this.config.services),
+          services: participantsOf(this.instance.services),
           term,
           inbox,
           positions: this.positions,
@@ -144,7 +134,7 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
         })),
       depose: (why, laterTerm) => this.leadership.depose(term, why, laterTerm),
       hasOwnCluster: this.policy.failsOverAlone,
-      maxOpen: this.config.transactions.maxOpen,
+      maxOpen: this.config.maxOpen,
       failpoints,
       trace,
       metrics,
@@ -154,8 +144,6 @@ export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdow
   }
 }
 
-export const coordinatorService: ServiceDefinition = {
-  name: 'coordinator',
-  migrations: [{ schema: 'coordinator', directory: 'services/coordinator/adapters/migrations' }],
-  modules: () => [CoordinatorModule.register()],
-};
+export const coordinatorMigrations: readonly SchemaMigrations[] = [
+  { schema: 'coordinator', directory: 'services/coordinator/adapters/migrations' },
+];

@@ -1,16 +1,13 @@
-import {
-  Module,
-  type BeforeApplicationShutdown,
-  type DynamicModule,
-  type OnModuleInit,
-} from '@nestjs/common';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import { Module, type BeforeApplicationShutdown, type OnModuleInit } from '@nestjs/common';
+import { InstanceConfig } from '#service-kit/config/instance-config.js';
+import { TransportConfig } from '#service-kit/config/transport-config.js';
+import { observeStore } from '#service-kit/traffic/observe-store.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
-import type { ServiceDefinition } from '#service-kit/process/run-process.js';
 import { DatabaseController } from './api/database.controller.js';
+import { FailoverConfig, readFailoverConfig } from './config.js';
 import { databasePaths } from '#contract/database/openapi.js';
 import { newDatabaseFailover, type DatabaseFailover } from './new-database-failover.js';
 import { OTHER_ACTIVE } from './api/active-instance.js';
@@ -19,8 +16,46 @@ import { StoreLeadership } from './adapters/store-leadership.js';
 import { recoverRecords } from './adapters/recovered-record.js';
 import { WatchedClusters } from './watched-clusters.js';
 
+const FAILOVER = Symbol('FAILOVER');
+
 /** Monitors the servers of each cluster, and promotes a replica when a primary fails. */
-@Module({})
+@Module({
+  controllers: [DatabaseController],
+  providers: [
+    { provide: FailoverConfig, useFactory: readFailoverConfig },
+    {
+      provide: FAILOVER,
+      inject: [
+        FailoverConfig,
+        InstanceConfig,
+        TransportConfig,
+        Metrics,
+        Logger,
+        ServiceClients,
+        ServiceServer,
+      ],
+      useFactory: openFailover,
+    },
+    {
+      provide: OTHER_ACTIVE,
+      inject: [FAILOVER],
+      useFactory:
+        ({ leadership }: DatabaseFailover) =>
+        () =>
+          leadership?.otherActive,
+    },
+    {
+      provide: StoreLeadership,
+      inject: [FAILOVER],
+      useFactory: ({ leadership }: DatabaseFailover) => leadership,
+    },
+    {
+      provide: WatchedClusters,
+      inject: [FAILOVER],
+      useFactory: ({ clusters }: DatabaseFailover) => new WatchedClusters(clusters),
+    },
+  ],
+})
 export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationShutdown {
   static readonly openApi = databasePaths;
 
@@ -28,59 +63,6 @@ export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationSh
     private readonly clusters: WatchedClusters,
     private readonly leadership: StoreLeadership | undefined,
   ) {}
-
-  static register(config: ProcessConfig): DynamicModule {
-    const parts = Symbol('parts');
-    return {
-      module: DatabaseFailoverModule,
-      controllers: [DatabaseController],
-      providers: [
-        {
-          provide: parts,
-          inject: [Metrics, Logger, ServiceClients, ServiceServer],
-          useFactory: async (
-            metrics: Metrics,
-            logger: Logger,
-            clients: ServiceClients,
-            server: ServiceServer | undefined,
-          ): Promise<DatabaseFailover> => {
-            await recoverRecords(config, logger);
-            const others = new OtherInstances(
-              clients,
-              config.name,
-              config.peers.get('database-failover') ?? [],
-            );
-            const failover = newDatabaseFailover(config, metrics, logger, {
-              address: `${config.advertisedHost}:${config.http.port}`,
-              askOthers: () => others.promise(),
-            });
-            const { leadership } = failover;
-            if (server !== undefined && leadership !== undefined)
-              servePromises(server, config.name, () => leadership.promise());
-            return failover;
-          },
-        },
-        {
-          provide: OTHER_ACTIVE,
-          inject: [parts],
-          useFactory:
-            ({ leadership }: DatabaseFailover) =>
-            () =>
-              leadership?.otherActive,
-        },
-        {
-          provide: StoreLeadership,
-          inject: [parts],
-          useFactory: ({ leadership }: DatabaseFailover) => leadership,
-        },
-        {
-          provide: WatchedClusters,
-          inject: [parts],
-          useFactory: ({ clusters }: DatabaseFailover) => new WatchedClusters(clusters),
-        },
-      ],
-    };
-  }
 
   onModuleInit(): void {
     for (const { controller } of this.clusters.all) controller.start();
@@ -93,8 +75,24 @@ export class DatabaseFailoverModule implements OnModuleInit, BeforeApplicationSh
   }
 }
 
-export const databaseFailoverService: ServiceDefinition = {
-  name: 'database-failover',
-  migrations: [],
-  modules: (config) => [DatabaseFailoverModule.register(config)],
-};
+async function openFailover(
+  config: FailoverConfig,
+  { name, advertisedHost, http }: InstanceConfig,
+  { peers }: TransportConfig,
+  metrics: Metrics,
+  logger: Logger,
+  clients: ServiceClients,
+  server: ServiceServer | undefined,
+): Promise<DatabaseFailover> {
+  if (config.store !== undefined) observeStore(config.store.urls, metrics.traffic, config.store);
+  await recoverRecords(config, logger);
+  const others = new OtherInstances(clients, name, peers.get('database-failover') ?? []);
+  const failover = newDatabaseFailover(config, metrics, logger, {
+    address: `${advertisedHost}:${http.port}`,
+    askOthers: () => others.promise(),
+  });
+  const { leadership } = failover;
+  if (server !== undefined && leadership !== undefined)
+    servePromises(server, name, () => leadership.promise());
+  return failover;
+}

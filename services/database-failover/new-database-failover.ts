@@ -1,6 +1,6 @@
 import { groupByCluster, sharedCluster } from '#contract/database/cluster-names.js';
 import type { DatabaseConfig } from '#database/config.js';
-import type { DatabaseFailoverConfig, ProcessConfig } from '#service-kit/config/process-config.js';
+import type { DatabaseFailoverConfig, FailoverConfig } from './config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import { StoreClient } from '#service-kit/store/store-client.js';
@@ -41,18 +41,13 @@ export interface InstanceOptions {
   readonly askOthers: () => Promise<boolean>;
 }
 
-/** @throws Error if the configuration has no servers or no path of the record */
 export function newDatabaseFailover(
-  config: Pick<ProcessConfig, 'database' | 'databaseFailover'> & Partial<Pick<ProcessConfig, 'store'>>,
+  config: FailoverConfig,
   metrics: Metrics,
   logger: Logger,
   instance?: InstanceOptions,
 ): DatabaseFailover {
   const { database, databaseFailover: settings, store } = config;
-  if (database === undefined || database.members.length === 0)
-    throw new Error('TRISTATE_DATABASE_MEMBERS is missing: there is no cluster to watch');
-  if (settings === undefined)
-    throw new Error('TRISTATE_CLUSTER_RECORD is missing: the database failover cannot keep its record');
   const membersByCluster = groupByCluster(database.members);
   const named = (cluster: string): WatchedCluster | undefined =>
     clusters.find(({ name }) => name === cluster);

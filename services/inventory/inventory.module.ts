@@ -2,34 +2,27 @@ import {
   Global,
   Module,
   Optional,
-  type DynamicModule,
   type OnApplicationShutdown,
   type OnModuleDestroy,
   type OnModuleInit,
-  type Provider,
 } from '@nestjs/common';
-import { Audit } from '#transactions/audit/audit.js';
-import { BooksController } from '#transactions/audit/books.controller.js';
+import { Audit, Participant, participantMigrations } from 'tristate-shop/participant';
 import { CachePerDatabase } from '#cache/cache-per-database.js';
 import { CacheStore } from '#cache/cache-store.js';
 import { PriceSource } from '#contract/inventory/price-source.js';
-import { ProcessConfig, type RedisConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
-import { BranchesController } from '#transactions/participant/branches.controller.js';
-import { Participant } from '#transactions/participant/participant.js';
-import type { ServiceDefinition } from '#service-kit/process/run-process.js';
-import { participantMigrations } from '#transactions/participant-migrations.js';
-import { participation } from '#transactions/participation.js';
-import { typedFactory } from '#service-kit/process/typed-factory.js';
+import type { SchemaMigrations } from '#service-kit/process/schemas.js';
+import { optional, typedFactory } from '#service-kit/process/typed-factory.js';
 import { Settings } from '#service-kit/settings/settings.js';
 import { serveInventory } from './api/inventory.grpc.js';
 import { ProductAdminController } from './api/product-admin.controller.js';
 import { inventoryPaths } from '#contract/inventory/openapi.js';
 import { PricesController } from './api/prices.controller.js';
 import { ProductsController } from './api/products.controller.js';
+import { InventoryConfig, readInventoryConfig } from './config.js';
 import { fillCatalogue } from './domain/fill-catalogue.js';
 import type { Product } from './domain/products.js';
 import { completeCatalogue } from './adapters/complete-catalogue.js';
@@ -51,15 +44,34 @@ import { createSearchIndexes } from './adapters/search-indexes.js';
       useFactory: ({ inventory }) => new PostgresProducts(inventory.reader, inventory.database),
     }),
     { provide: PriceSource, useExisting: PostgresProducts },
+    { provide: InventoryConfig, useFactory: readInventoryConfig },
+    typedFactory({
+      provide: CacheStore,
+      inject: [InventoryConfig, Metrics, Logger],
+      useFactory: ({ redis }, metrics, logger) => redis && new CacheStore(redis, metrics, logger),
+    }),
+    typedFactory({
+      provide: CachePerDatabase,
+      inject: [InventoryConfig, ContextDatabases, optional(CacheStore), Metrics, Settings, Logger],
+      useFactory: ({ maxReplicaLagMs }, { inventory }, store, metrics, settings, logger) => {
+        if (store === undefined) return undefined;
+        const parts = { store, metrics, logger, protections: () => settings.cache };
+        const source = new ProductSource(inventory.reader, inventory.database);
+        return new CachePerDatabase(
+          (identity) => newProductCache(parts, source, maxReplicaLagMs, identity),
+          () => source.identity(),
+        );
+      },
+    }),
   ],
-  exports: [PriceSource],
+  exports: [PriceSource, PostgresProducts],
 })
 export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
   static readonly openApi = inventoryPaths;
 
   constructor(
     private readonly databases: ContextDatabases,
-    private readonly config: ProcessConfig,
+    private readonly config: InventoryConfig,
     private readonly logger: Logger,
     private readonly products: PostgresProducts,
     private readonly participant: Participant,
@@ -69,22 +81,13 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     @Optional() private readonly serviceServer?: ServiceServer,
   ) {}
 
-  static register({ transport, redis, database }: ProcessConfig): DynamicModule {
-    return {
-      module: InventoryModule,
-      controllers: transport === 'rest' ? [PricesController, BranchesController, BooksController] : [],
-      providers: redis === undefined ? [] : cacheProviders(redis, database?.maxReplicaLagMs ?? 0),
-    };
-  }
-
   async onModuleInit(): Promise<void> {
     this.participant.register(reserveStock((skus) => void this.cache?.invalidate(skus)));
     this.audit.register('inventory', new InventoryAudit(this.databases.inventory.database));
     if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
     await this.cacheStore?.requireSupported();
     await this.cache?.check();
-    const fill = (): Promise<void> =>
-      fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0);
+    const fill = (): Promise<void> => fillCatalogue(this.products, this.cache, this.config.catalogueProducts);
     await completeCatalogue(fill, this.databases.inventory.database, this.logger);
     // Do not await the indexes. A prepared transaction may lock the table until this instance has started and resolved
     // that transaction, so waiting here could block the start.
@@ -103,33 +106,13 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
   }
 }
 
-function cacheProviders(redis: RedisConfig, maxReplicaLagMs: number): Provider[] {
-  return [
-    typedFactory({
-      provide: CacheStore,
-      inject: [Metrics, Logger],
-      useFactory: (metrics, logger) => new CacheStore(redis, metrics, logger),
-    }),
-    typedFactory({
-      provide: CachePerDatabase,
-      inject: [ContextDatabases, CacheStore, Metrics, Settings, Logger],
-      useFactory: ({ inventory }, store, metrics, settings, logger) => {
-        const parts = { store, metrics, logger, protections: () => settings.cache };
-        const source = new ProductSource(inventory.reader, inventory.database);
-        return new CachePerDatabase(
-          (identity) => newProductCache(parts, source, maxReplicaLagMs, identity),
-          () => source.identity(),
-        );
-      },
-    }),
-  ];
-}
+/** Serves the prices where the services call each other over REST. */
+@Module({ controllers: [PricesController] })
+export class RestPricesModule {}
 
-export const inventoryService: ServiceDefinition = {
-  name: 'inventory',
-  migrations: participantMigrations('inventory', 'services/inventory/adapters/migrations'),
-  extension: participation,
-  modules: (config) => [InventoryModule.register(config)],
-};
+export const inventoryMigrations: readonly SchemaMigrations[] = participantMigrations(
+  'inventory',
+  'services/inventory/adapters/migrations',
+);
 
 export { reserveStock };

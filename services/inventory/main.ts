@@ -1,4 +1,6 @@
-import { runProcess } from '#service-kit/process/run-process.js';
-import { inventoryService } from './inventory.module.js';
+import { NestFactory } from '@nestjs/core';
+import { serve, ServiceAdapter, startOptions } from 'tristate-shop/service';
+import { AppModule } from './app.module.js';
 
-await runProcess(inventoryService);
+const app = await NestFactory.create(AppModule, new ServiceAdapter(), startOptions());
+await serve(app);

@@ -17,7 +17,7 @@ import { Metrics } from '#service-kit/metrics/metrics.js';
 import { debitAccount } from '#services/account/account.module.js';
 import { reserveStock } from '#services/inventory/inventory.module.js';
 import { settleOrder } from '#services/order/order.module.js';
-import { monolithService } from './monolith.module.js';
+import { monolithMigrations } from './monolith.module.js';
 
 export interface CarryOptions {
   readonly from: Placement;
@@ -54,7 +54,7 @@ export async function carryData(options: CarryOptions): Promise<CarriedData> {
     return { outcome: 'nothing-to-move', rowsMoved: 0, halfDoneOrders: noOrders, ownObjects: [] };
   for (const move of moves)
     for (const database of [...move.from, ...move.to])
-      for (const { schema, directory, table } of monolithService.migrations.filter(
+      for (const { schema, directory, table } of monolithMigrations.filter(
         (one) => one.schema === move.context,
       ))
         await migrate({ connectionString: urlOf(database) }, schema, directory, logger, table);

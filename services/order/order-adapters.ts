@@ -4,7 +4,9 @@ import { PriceSource } from '#contract/inventory/price-source.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import type { Database } from '#database/postgres/database.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { InstanceConfig } from '#service-kit/config/instance-config.js';
+import { TransportConfig } from '#service-kit/config/transport-config.js';
+import { Health } from '#service-kit/health/health.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { RestClients } from '#service-kit/rest/rest-client.js';
 import { Trace } from '#service-kit/trace/trace.js';
@@ -26,7 +28,9 @@ import type { Orders } from './domain/orders.js';
 @Injectable()
 export class OrderAdapters {
   constructor(
-    private readonly config: ProcessConfig,
+    private readonly config: TransportConfig,
+    private readonly instance: InstanceConfig,
+    health: Health,
     private readonly databases: ContextDatabases,
     private readonly participant: Participant,
     private readonly clients: ServiceClients,
@@ -35,7 +39,9 @@ export class OrderAdapters {
     private readonly logger: Logger,
     @Optional() private readonly coordinator?: CoordinatorClient,
     @Optional() private readonly localPrices?: PriceSource,
-  ) {}
+  ) {
+    if (config.transport === 'rest') health.onWarmUp(() => rest.warmUp([...config.peers.keys()]));
+  }
 
   /**
    * Uses the coordinator if there is one; otherwise one transaction in a single database, or a sequence of
@@ -43,16 +49,16 @@ export class OrderAdapters {
    */
   newExecution(orders: Orders): OrderExecution {
     const { databases, participant, coordinator, trace, logger } = this;
-    const { transport, contexts, services } = this.config;
+    const { transport } = this.config;
     if (coordinator !== undefined)
       return new CoordinatedExecution(
         onlyShard(databases),
         coordinator,
         undefined,
-        addedBranchesOf(services),
+        addedBranchesOf(this.instance.services),
       );
     const orderTrace = new OrderTrace(trace);
-    if (transport === 'in-process' && contexts === undefined)
+    if (transport === 'in-process' && databases.all.length === 1)
       return new LocalExecution(onlyShard(databases), participant, orderTrace);
     const local = new LocalBranchCalls(databases, participant, orderTrace, logger);
     const send = transport === 'rest' ? sendByRest(this.rest) : sendByCall(this.clients);

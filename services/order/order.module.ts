@@ -4,18 +4,15 @@ import {
   type OnApplicationBootstrap,
   type OnModuleInit,
 } from '@nestjs/common';
+import { Audit, Participant, participantMigrations } from 'tristate-shop/participant';
 import { orderPaths } from '#contract/order/openapi.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { DocsModule } from '#service-kit/http/docs.module.js';
 import { Logger } from '#service-kit/logging/logger.js';
-import type { ServiceDefinition } from '#service-kit/process/run-process.js';
+import { RestClientsModule } from '#service-kit/modules/rest-clients.module.js';
+import type { SchemaMigrations } from '#service-kit/process/schemas.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
-import { Audit } from '#transactions/audit/audit.js';
-import { coordinatorClientProvider } from '#transactions/client/coordinator-client.js';
 import { ResumeLoop } from '#transactions/client/resume-loop.js';
-import { participantMigrations } from '#transactions/participant-migrations.js';
-import { Participant } from '#transactions/participant/participant.js';
-import { participation } from '#transactions/participation.js';
 import { OrderAudit } from './adapters/order-audit.js';
 import { confirmOrder } from './adapters/confirm-order.js';
 import { openOrders } from './adapters/sharded-orders.js';
@@ -30,11 +27,10 @@ import { OrderAdapters } from './order-adapters.js';
 
 /** Places orders, and finishes those that stayed PENDING. */
 @Module({
-  imports: [DocsModule],
+  imports: [DocsModule, RestClientsModule],
   controllers: [OrdersController, ResumeController],
   providers: [
     OrderAdapters,
-    coordinatorClientProvider,
     typedFactory({
       provide: Orders,
       inject: [ContextDatabases],
@@ -91,11 +87,9 @@ export class OrderModule implements OnModuleInit, OnApplicationBootstrap, Before
   }
 }
 
-export const orderService: ServiceDefinition = {
-  name: 'order',
-  migrations: participantMigrations('orders', 'services/order/adapters/migrations'),
-  extension: participation,
-  modules: () => [OrderModule],
-};
+export const orderMigrations: readonly SchemaMigrations[] = participantMigrations(
+  'orders',
+  'services/order/adapters/migrations',
+);
 
 export { settleOrder } from './adapters/stages-8-and-9/settle-order.js';

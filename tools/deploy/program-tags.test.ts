@@ -24,7 +24,7 @@ describe("a program's tag", () => {
     ['services/account/adapters/migrations/0099_new.sql', ['account']],
     ['examples/shipping/adapters/migrations/0001_shipments.sql', ['shipping']],
     ['packages/transactions/migrations/0099_new.sql', ['account', 'inventory', 'order', 'shipping']],
-    ['dist/examples/shipping/shipping.module.js', ['shipping']],
+    ['dist/examples/shipping/app.module.js', ['shipping']],
     ['dist/openapi.json', ['order']],
     ['dist/console/index.html', ['console']],
     ['bootstrap/build/code-cache.mjs', running],

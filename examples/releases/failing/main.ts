@@ -1,13 +1,12 @@
 /** A bad release of the order service: every new order fails with status 500, before it has any effect. */
 import { Module } from '@nestjs/common';
-import { HttpAdapterHost } from '@nestjs/core';
+import { HttpAdapterHost, NestFactory } from '@nestjs/core';
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
-import { runProcess } from '#service-kit/process/run-process.js';
-import { ControlPlaneModule } from '#services/control-plane/control-plane.module.js';
-import { orderService } from '#services/order/order.module.js';
+import { serve, ServiceAdapter, startOptions } from 'tristate-shop/service';
+import { AppModule } from '#services/order/app.module.js';
 
 /** The new feature of this release, which logs the coupon of each order. */
-@Module({})
+@Module({ imports: [AppModule] })
 class CouponModule {
   constructor({ httpAdapter }: HttpAdapterHost<FastifyAdapter>) {
     httpAdapter.getInstance().addHook('preHandler', async ({ method, routeOptions, body, log }) => {
@@ -18,12 +17,4 @@ class CouponModule {
   }
 }
 
-await runProcess({
-  ...orderService,
-  modules: (config) => [
-    ...orderService.modules(config),
-    // As in services/order/main.ts: without a control plane, the order service serves /control.
-    ...(config.peers.has('control-plane') ? [] : [ControlPlaneModule.register(config)]),
-    CouponModule,
-  ],
-});
+await serve(await NestFactory.create(CouponModule, new ServiceAdapter(), startOptions()));

@@ -1,7 +1,9 @@
 /** A bad release of the account service: every debit is correct, but takes half a second longer. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { runProcess } from '#service-kit/process/run-process.js';
-import { accountService, debitAccount } from '#services/account/account.module.js';
+import { NestFactory } from '@nestjs/core';
+import { serve, ServiceAdapter, startOptions } from 'tristate-shop/service';
+import { debitAccount } from '#services/account/account.module.js';
+import { AppModule } from '#services/account/app.module.js';
 
 /** Stands for a new call to a slow fraud check. */
 const fraudCheckMs = 500;
@@ -14,4 +16,4 @@ for (const step of ['apply', 'try'] as const)
     return correct[step](sql, branches);
   };
 
-await runProcess(accountService);
+await serve(await NestFactory.create(AppModule, new ServiceAdapter(), startOptions()));

@@ -4,8 +4,10 @@
  */
 import type { PrimaryAccess } from '#database/postgres/durability.js';
 import type { Session, Sql } from '#database/postgres/sql.js';
-import { runProcess } from '#service-kit/process/run-process.js';
-import { accountService, debitAccount } from '#services/account/account.module.js';
+import { NestFactory } from '@nestjs/core';
+import { serve, ServiceAdapter, startOptions } from 'tristate-shop/service';
+import { debitAccount } from '#services/account/account.module.js';
+import { AppModule } from '#services/account/app.module.js';
 
 async function inTransaction<Result>(sql: Sql, work: (session: Session) => Promise<Result>): Promise<Result> {
   const run = async (session: Session, begin: string, end: string): Promise<Result> => {
@@ -23,4 +25,4 @@ async function inTransaction<Result>(sql: Sql, work: (session: Session) => Promi
 const correct = { ...debitAccount };
 debitAccount.apply = (sql, branches) => inTransaction(sql, (session) => correct.apply(session, branches));
 
-await runProcess(accountService);
+await serve(await NestFactory.create(AppModule, new ServiceAdapter(), startOptions()));

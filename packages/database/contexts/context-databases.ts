@@ -12,15 +12,6 @@ import { shardOfAccount } from './account-shards.js';
 const warmConnections = 3;
 const occupy = { name: 'warm-up', text: 'SELECT pg_sleep(0.005)', writersOf: acknowledgesNothing };
 
-/** The contexts that the requests to each resource write. An added service may write anywhere. */
-const writtenContexts: Readonly<Record<string, readonly ContextName[] | undefined>> = {
-  accounts: ['account'],
-  tokens: ['account'],
-  transfers: ['account'],
-  products: ['inventory'],
-  orders: contextNames,
-};
-
 /** A database, and the reader for requests. */
 export interface Store {
   readonly database: Database;
@@ -72,12 +63,11 @@ export class ContextDatabases {
   /**
    * The databases that a request writes, so that it does not depend on the clusters of the others.
    *
-   * @param route such as `/api/orders/:id`
+   * @param contexts undefined if the route may write anywhere
    * @param account of the request, which selects the shard
    */
-  writesOf(route: string, account: string | undefined): Writes<Database> {
+  writesOf(contexts: readonly ContextName[] | undefined, account: string | undefined): Writes<Database> {
     if (policyOf(this.first.database).sharesPositions) return { databases: this.clusters, isRemote: false };
-    const contexts = writtenContexts[route.split('/')[2] ?? ''];
     if (contexts === undefined) return { databases: this.clusters, isRemote: true };
     const databases = contexts.flatMap((context) => {
       const shards = this.stores.get(context) ?? [];

@@ -183,10 +183,3 @@ export class Database implements PrimaryAccess {
     throw new Problem('no-primary');
   }
 }
-
-/** The database of a process that requires one. */
-export function requireDatabase(database: Database | undefined): Database {
-  if (database === undefined)
-    throw new Error('TRISTATE_DATABASE_URL is missing: this service keeps its data in PostgreSQL');
-  return database;
-}

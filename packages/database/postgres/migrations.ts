@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
-import { basename } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type pg from 'pg';
 import type { Logger } from 'pino';
@@ -9,11 +10,17 @@ import { changeSchema } from './schema-change.js';
 /** dist/packages/database/postgres is four folders below the project. */
 export const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 
+/** A relative path starts at this package if the folder exists there, and otherwise at the working folder. */
+function locate(directory: string): string {
+  const own = resolve(projectRoot, directory);
+  return existsSync(own) ? own : resolve(directory);
+}
+
 /** The swap, lock and backup files that editors and git leave beside a migration. */
 const editorFiles = /^(\..*|.*([~#]|\.bak|\.orig|\.tmp))$/;
 
 /**
- * Applies the SQL files of `directory` (relative to the project) to `schema`. Instances that start at the
+ * Applies the SQL files of `directory` to `schema`. Instances that start at the
  * same time take an advisory lock: one migrates, and the others find nothing left to do.
  *
  * @param table records the applied files, in `schema`. Each directory of a schema needs its own.
@@ -37,7 +44,7 @@ export async function migrate(
     const { runner } = await import('node-pg-migrate');
     const applied = await runner({
       dbClient: client,
-      dir: `${projectRoot}${directory}`,
+      dir: locate(directory),
       ignorePattern: [editorFiles.source, ...unwritten.map((file) => `^${RegExp.escape(file)}$`)].join('|'),
       direction: 'up',
       migrationsTable: table,
@@ -92,11 +99,11 @@ export function hasStatements(sql: string): boolean {
  * recorded as applied, their statements would never run.
  */
 async function findUnwritten(applied: readonly { name: string }[], directory: string): Promise<string[]> {
-  const files = (await readdir(`${projectRoot}${directory}`)).filter((file) => !editorFiles.test(file));
+  const files = (await readdir(locate(directory))).filter((file) => !editorFiles.test(file));
   const unwritten: string[] = [];
   for (const file of files.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }))) {
     if (applied.some(({ name }) => name === basename(file, '.sql'))) break;
-    if (hasStatements(await readFile(`${projectRoot}${directory}/${file}`, 'utf8'))) break;
+    if (hasStatements(await readFile(join(locate(directory), file), 'utf8'))) break;
     unwritten.push(file);
   }
   return unwritten;
@@ -105,7 +112,7 @@ async function findUnwritten(applied: readonly { name: string }[], directory: st
 /** True if the rows of a migrations table name every file of `directory` that is to be applied. */
 export async function listsAllFiles(rows: readonly { name: string }[], directory: string): Promise<boolean> {
   const applied = new Set(rows.map(({ name }) => name));
-  const files = await readdir(`${projectRoot}${directory}`);
+  const files = await readdir(locate(directory));
   const unwritten = await findUnwritten(rows, directory);
   return files.every(
     (file) => editorFiles.test(file) || unwritten.includes(file) || applied.has(basename(file, '.sql')),

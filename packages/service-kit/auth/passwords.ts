@@ -1,8 +1,11 @@
 import { randomBytes, scrypt, timingSafeEqual, type ScryptOptions } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import type { PasswordCost } from '../config/process-config.js';
 import { Semaphore } from '../overload/semaphore.js';
 import { TimelyQueue } from '../overload/timely-queue.js';
+
+export const passwordCosts = ['full', 'low'] as const;
+/** CPU time for the hash of a password. */
+export type PasswordCost = (typeof passwordCosts)[number];
 
 /**
  * `full` is OWASP's minimum for scrypt with 16 MiB (Password Storage Cheat Sheet). It takes 0.3 s of CPU time. `low` is

@@ -9,10 +9,11 @@ import {
   type DatabaseMember,
 } from '#database/config.js';
 import { parameters, sslModes } from '#database/postgres/connection-options.js';
-import { externalAddress, json, members as memberList } from './environment-values.js';
+import { externalAddress, json, members as memberList, replicaLagLimit } from './environment-values.js';
+import { readVariables, type Environment } from './read-variables.js';
 
 /** `account=account;orders=order_1,order_2`: names of databases by context */
-export const contextsSchema = z.string().transform((text, context) => {
+const contextsSchema = z.string().transform((text, context) => {
   const names: Partial<Record<ContextName, readonly string[]>> = {};
   for (const part of text.split(';')) {
     const match = /^([a-z]+)=([a-z][a-z0-9_]*(?:,[a-z][a-z0-9_]*)*)$/.exec(part);
@@ -26,10 +27,10 @@ export const contextsSchema = z.string().transform((text, context) => {
   return names;
 });
 
-export const databaseUrl = z.url({ protocol: /^postgres(ql)?$/ });
+const databaseUrl = z.url({ protocol: /^postgres(ql)?$/ });
 
 /** Session tokens contain the name, so it is short. */
-export const clusterName = z
+const clusterName = z
   .string()
   .regex(
     /^[a-z][a-z0-9_-]{0,62}$/,
@@ -37,7 +38,7 @@ export const clusterName = z
   );
 
 /** The servers of each database that is not in the cluster of the other variables, by the database's name. */
-export const serversSchema = json.pipe(
+const serversSchema = json.pipe(
   z.record(
     z.string(),
     z.strictObject({
@@ -50,8 +51,27 @@ export const serversSchema = json.pipe(
   ),
 );
 
+const variables = {
+  TRISTATE_DATABASE_URL: databaseUrl.optional(),
+  TRISTATE_DATABASE_PASSWORD_FILE: z.string().optional(),
+  TRISTATE_DATABASE_CONTEXTS: contextsSchema.optional(),
+  TRISTATE_DATABASE_CLUSTER: clusterName.optional(),
+  TRISTATE_DATABASE_SERVERS: serversSchema.optional(),
+  TRISTATE_DATABASE_POOL_SIZE: z.coerce.number().int().min(2).max(100).default(8),
+  TRISTATE_DATABASE_MEMBERS: memberList.default([]),
+  TRISTATE_DATABASE_READ_ADDRESS: externalAddress.optional(),
+  TRISTATE_DATABASE_MAX_REPLICA_LAG_MS: replicaLagLimit,
+};
+
+export interface DatabaseServer {
+  /** `postgres://USER:PASSWORD@HOST:PORT/DATABASE` of a server of your own. Default: the service's database in the shop. */
+  readonly url?: string | undefined;
+  /** The most connections of this process, from 2. Default: 8. */
+  readonly poolSize?: number;
+}
+
 /** Environment variables for databases. */
-export interface DatabaseSettings {
+interface DatabaseSettings {
   /**
    * With contexts, the URL contains `{database}` in place of the name. Every database has a role of the same
    * name.
@@ -75,9 +95,36 @@ export interface Databases {
 }
 
 /** @throws Error if a password has no file, the file cannot be read, or the clusters contradict each other */
-export function readDatabases(settings: DatabaseSettings): Databases {
+export function readDatabaseConfig(server: DatabaseServer, environment?: Environment): Databases {
+  const env = readVariables(variables, environment);
+  const { url, poolSize = env.TRISTATE_DATABASE_POOL_SIZE } = server;
+  const maxReplicaLagMs = env.TRISTATE_DATABASE_MAX_REPLICA_LAG_MS;
+  if (!Number.isInteger(poolSize) || poolSize < 2)
+    throw new Error('poolSize must be an integer of at least 2');
+  if (url === undefined)
+    return readDatabases({
+      url: env.TRISTATE_DATABASE_URL,
+      passwordFile: env.TRISTATE_DATABASE_PASSWORD_FILE,
+      contexts: env.TRISTATE_DATABASE_CONTEXTS,
+      servers: env.TRISTATE_DATABASE_SERVERS,
+      cluster: env.TRISTATE_DATABASE_CLUSTER,
+      poolSize,
+      members: env.TRISTATE_DATABASE_MEMBERS,
+      readAddress: env.TRISTATE_DATABASE_READ_ADDRESS,
+      maxReplicaLagMs,
+    });
+  if (!databaseUrl.safeParse(url).success)
+    throw new Error('url must be postgres://USER:PASSWORD@HOST:PORT/DATABASE');
+  requireReadable(new URL(url).searchParams);
+  return { database: { connectionString: url, poolSize, members: [], maxReplicaLagMs }, contexts: undefined };
+}
+
+function readDatabases(settings: DatabaseSettings): Databases {
   const { url, contexts } = settings;
-  if (url === undefined) return { database: undefined, contexts: undefined };
+  if (url === undefined)
+    throw new Error(
+      'DatabaseModule has no database: pass `url`, or in a shop set `database` in the values, which sets TRISTATE_DATABASE_URL',
+    );
   requireKnownDatabases(settings);
   if (contexts === undefined) return { database: readDatabase(url, settings), contexts };
   const configs: Partial<Record<ContextName, readonly DatabaseConfig[]>> = {};

@@ -65,3 +65,15 @@ export const json = z.string().transform((text, context): unknown => {
 export const canaries = json.pipe(plannedCanariesSchema).default({});
 
 export const declarations = json.pipe(declarationsSchema).default(builtInDeclarations);
+
+export const orderDeadlineMs = z.coerce.number().int().min(50).max(60_000).default(2_000);
+
+export const keepShare = z.coerce.number().min(0).max(1).default(0.5);
+
+/** The factors for leases: `TRISTATE_DATABASE_PATIENCE` in general, and `TRISTATE_NODE_PATIENCE` on a saturated node. */
+export const patienceVariables = {
+  TRISTATE_DATABASE_PATIENCE: z.coerce.number().min(1).max(3).default(1),
+  TRISTATE_NODE_PATIENCE: z.coerce.number().min(1).max(10).default(1),
+};
+
+export const replicaLagLimit = z.coerce.number().int().min(100).max(600_000).default(10_000);

@@ -4,9 +4,9 @@ import { z } from 'zod';
 import { frontDoorStrategies, type FrontDoorStrategy } from '#protocols/balancing/strategy.js';
 import type { PlannedCanaries } from '#contract/canaries.js';
 import type { Declarations } from '#contract/declarations.js';
-import { canaries, consoleUrl, declarations } from './environment-values.js';
-import { processVariables, type OverloadConfig } from './process-config.js';
-import { findUnknownVariables } from './unknown-variables.js';
+import { overloadVariables, type OverloadConfig } from './admission-config.js';
+import { canaries, consoleUrl, declarations, keepShare } from './environment-values.js';
+import { readVariables, type Environment } from './read-variables.js';
 
 /**
  * Configuration of the process that writes nginx's configuration, if nginx runs in a container of its own.
@@ -63,7 +63,7 @@ const networks = z
   .transform((text) => text.split(/[\s,]+/).filter((part) => part !== ''))
   .pipe(z.array(z.union([z.ipv4(), z.cidrv4()], 'must be an IPv4 address, or a network such as 10.0.0.0/8')));
 
-const environmentSchema = z.object({
+const variables = {
   TRISTATE_FRONT_DOOR_FOLDER: z.string().min(1),
   TRISTATE_FRONT_DOOR_ONCE: z.enum(['yes', 'no']).default('no'),
   TRISTATE_FRONT_DOOR_SIGNAL: z.enum(['yes', 'no']).default('yes'),
@@ -75,28 +75,16 @@ const environmentSchema = z.object({
   TRISTATE_FRONT_DOOR_UPSTREAMS: addresses,
   TRISTATE_CANARIES: canaries,
   TRISTATE_SERVICES: declarations,
-  TRISTATE_HEARTBEAT_KEEP_SHARE: z.coerce.number().min(0).max(1).default(0.5),
-  TRISTATE_ORDER_DEADLINE_MS: z.coerce.number().int().min(50).max(60_000).default(2000),
-  TRISTATE_OVERLOAD: z.enum(['on', 'off']).default('on'),
-  TRISTATE_OVERLOAD_ORDERS_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(72),
-  TRISTATE_OVERLOAD_READS_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(96),
+  TRISTATE_HEARTBEAT_KEEP_SHARE: keepShare,
+  ...overloadVariables,
   TRISTATE_CONSOLE_URL: consoleUrl,
   TRISTATE_CONTROL_PLANE_URL: z.url({ protocol: /^https?$/ }).optional(),
   TRISTATE_SECRETS_DIR: z.string().min(1),
-});
+};
 
 /** @throws Error that lists all invalid keys and missing secrets */
-export function readFrontDoorConfig(
-  environment: Record<string, string | undefined> = process.env,
-): FrontDoorConfig {
-  const parsed = environmentSchema.safeParse(environment);
-  const bad = [
-    ...findUnknownVariables(environment, processVariables),
-    ...(parsed.error?.issues ?? []).map((issue) => `${issue.path.join('.')}: ${issue.message}`),
-  ];
-  if (!parsed.success || bad.length > 0)
-    throw new Error(`The configuration is wrong:\n  ${bad.join('\n  ')}`);
-  const env = parsed.data;
+export function readFrontDoorConfig(environment?: Environment): FrontDoorConfig {
+  const env = readVariables(variables, environment);
   const url = env.TRISTATE_CONTROL_PLANE_URL;
   return Object.freeze({
     folder: env.TRISTATE_FRONT_DOOR_FOLDER,
@@ -109,7 +97,7 @@ export function readFrontDoorConfig(
     orderDeadlineMs: env.TRISTATE_ORDER_DEADLINE_MS,
     strategy: env.TRISTATE_FRONT_DOOR_STRATEGY,
     limits: {
-      enabled: env.TRISTATE_OVERLOAD === 'on',
+      enabled: env.TRISTATE_OVERLOAD,
       ordersInFlight: env.TRISTATE_OVERLOAD_ORDERS_IN_FLIGHT,
       readsInFlight: env.TRISTATE_OVERLOAD_READS_IN_FLIGHT,
     },

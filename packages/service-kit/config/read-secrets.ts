@@ -6,22 +6,35 @@ import { publicKeyOf, signingKeyOf, userKeysOf, type KeyFile } from '#contract/k
 import { serviceNamePattern } from '#contract/declarations.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { json } from './environment-values.js';
+import { readVariables } from './read-variables.js';
 
 /** The secrets of one service. It has only those keys that it uses. */
-export interface Secrets {
+export abstract class Secrets {
   /** Signs users' bearer tokens. Without `tokenPublicKey` it also verifies them. */
-  readonly tokenKey?: string | undefined;
+  abstract readonly tokenKey?: string | undefined;
   /** Verifies users' bearer tokens; in PEM. */
-  readonly tokenPublicKey?: string | undefined;
+  abstract readonly tokenPublicKey?: string | undefined;
   /** Authenticates X-Session. */
-  readonly sessionKey?: string | undefined;
+  abstract readonly sessionKey?: string | undefined;
   /** Identifies this service to the gRPC servers of the others. */
-  readonly serviceKey: string;
+  abstract readonly serviceKey: string;
   /** SHA-256 in hexadecimal of every service's key. */
-  readonly callers: Readonly<Record<ServiceName, string>>;
+  abstract readonly callers: Readonly<Record<ServiceName, string>>;
   /** SHA-256 in hexadecimal. */
-  readonly adminTokenHash: string;
+  abstract readonly adminTokenHash: string;
 }
+
+export abstract class AuthConfig {
+  /** The folder with this service's keys, each in a file. Default: TRISTATE_SECRETS_DIR. */
+  abstract readonly secretsFolder: string;
+}
+
+export type AuthOptions = Partial<AuthConfig>;
+
+export const readAuthConfig = ({ secretsFolder }: AuthOptions): AuthConfig => ({
+  secretsFolder:
+    secretsFolder ?? readVariables({ TRISTATE_SECRETS_DIR: z.string().min(1) }).TRISTATE_SECRETS_DIR,
+});
 
 /** @throws Error that names a missing or invalid file */
 export function readSecrets(directory: string, service: ServiceName): Secrets {

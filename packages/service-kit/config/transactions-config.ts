@@ -1,29 +1,36 @@
 import { z } from 'zod';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
-import { onOff } from './environment-values.js';
+import { onOff, orderDeadlineMs } from './environment-values.js';
+import { readVariables, type Environment } from './read-variables.js';
+import { hasPeer } from './transport-config.js';
 
-export interface TransactionsConfig {
-  readonly defaultProtocol: ProtocolName;
-  /** True if every customer may choose a protocol that can break the invariants. */
-  readonly allowsUnsafeProtocols?: boolean;
-  /** Transactions that the coordinator has in flight at once. */
-  readonly maxOpen: number;
+export abstract class TransactionsConfig {
+  /** The protocol of a request that names no protocol. Default: `saga`. */
+  abstract readonly defaultProtocol: ProtocolName;
+  /** True if every customer may choose a protocol that can break the invariants. Default: false. */
+  abstract readonly allowsUnsafeProtocols: boolean;
+  /** A request waits this long for its outcome, and then gets 202. Default: 2,000. */
+  abstract readonly deadlineMs: number;
 }
 
-export const transactionsVariables = z.object({
+export type TransactionsOptions = Partial<TransactionsConfig>;
+
+const variables = {
   TRISTATE_ORDER_PROTOCOL: z.enum(protocolNames).default('saga'),
   TRISTATE_ORDER_ALLOW_UNSAFE_PROTOCOLS: onOff.default(false),
-  TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4096),
-});
+  TRISTATE_ORDER_DEADLINE_MS: orderDeadlineMs,
+};
 
 export function readTransactionsConfig(
-  env: z.infer<typeof transactionsVariables>,
-  hasCoordinator: boolean,
+  options: TransactionsOptions,
+  environment?: Environment,
 ): TransactionsConfig {
+  const env = readVariables(variables, environment);
   return {
     defaultProtocol: env.TRISTATE_ORDER_PROTOCOL,
     // Without a coordinator, the protocol of a request has no effect.
-    allowsUnsafeProtocols: env.TRISTATE_ORDER_ALLOW_UNSAFE_PROTOCOLS || !hasCoordinator,
-    maxOpen: env.TRISTATE_ORDER_MAX_IN_FLIGHT,
+    allowsUnsafeProtocols: env.TRISTATE_ORDER_ALLOW_UNSAFE_PROTOCOLS || !hasPeer('coordinator'),
+    deadlineMs: env.TRISTATE_ORDER_DEADLINE_MS,
+    ...options,
   };
 }

@@ -1,15 +1,35 @@
 import { closeNames } from '#input/hints.js';
 
+/** The variables of all modules and services, without `TRISTATE_`. A process can get variables that only others read. */
+const ofServices = `
+  ADVERTISED_HOST BALANCING_ADAPTIVE BALANCING_EJECT BALANCING_FRONT_DOOR BALANCING_GRPC CACHE_PROTECTIONS_OFF
+  CALL_ADDRESS CANARIES CANARY_PERCENT CATALOGUE_PRODUCTS CLUSTER_RECORD CONSISTENCY_DEFAULT
+  CONSISTENCY_READ_YOUR_WRITES CONSISTENCY_WAIT_MS CONSISTENCY_WINDOW_MS CONSOLE_URL DATABASE_CLUSTER
+  DATABASE_CONTEXTS DATABASE_FAILOVER DATABASE_LEASE DATABASE_MAX_REPLICA_LAG_MS DATABASE_MEMBERS
+  DATABASE_PASSWORD_FILE DATABASE_PATIENCE DATABASE_POOL_SIZE DATABASE_READ_ADDRESS DATABASE_SERVERS
+  DATABASE_SYNCHRONOUS DATABASE_URL EVOLVE_RECORD HEARTBEAT_DETECTOR HEARTBEAT_INTERVAL_MS HEARTBEAT_KEEP_SHARE
+  HEARTBEAT_SLOW_START_MS HTTP_ADDRESS INVARIANTS_INTERVAL_SECONDS LOG_LEVEL MAX_TURN_WAIT_SECONDS NAME
+  NODE_PATIENCE ORDER_ALLOW_UNSAFE_PROTOCOLS ORDER_BATCHING ORDER_DEADLINE_MS ORDER_MAX_IN_FLIGHT ORDER_PROTOCOL
+  ORDER_RETENTION OVERLOAD OVERLOAD_ORDERS_IN_FLIGHT OVERLOAD_READS_IN_FLIGHT PASSWORD_COST PEERS REDIS_CA_FILE
+  REDIS_PASSWORD_FILE REDIS_SENTINELS REDIS_URL RELEASE REPLICATION_MEMBERS SECRETS_DIR SERVICE SERVICES STAGE
+  STORE_CA_FILE STORE_CERT_FILE STORE_KEY_FILE STORE_PASSWORD_FILE STORE_PREFIX STORE_URLS STORE_USER TOPOLOGY
+  TRANSPORT`
+  .trim()
+  .split(/\s+/)
+  .map((name) => `TRISTATE_${name}`);
+
 /** The variables of the tools, the console, the front door and the tracing. A service may inherit them, or get them by `extraEnv`. */
 const ofOtherPrograms =
   /^TRISTATE_(CONSOLE_.+|FRONT_DOOR_.+|CONTROL_PLANE_URL|ADMIN_TOKEN(_FILE)?|CODE_CACHE|DEV|INSPECT|KUBE|OTLP_ENDPOINT|PORTS|PROXY_PORTS|STATE_ID|TCP_PROXIES|TESTS|URL|VERSION)$/;
 
 /** Returns a complaint for each `TRISTATE_` variable that no program reads, and that would therefore have no effect. */
-export function findUnknownVariables(environment: object, known: readonly string[]): string[] {
+export function findUnknownVariables(environment: object): string[] {
   return Object.keys(environment)
-    .filter((name) => name.startsWith('TRISTATE_') && !known.includes(name) && !ofOtherPrograms.test(name))
+    .filter(
+      (name) => name.startsWith('TRISTATE_') && !ofServices.includes(name) && !ofOtherPrograms.test(name),
+    )
     .map((name) => {
-      const [close] = closeNames(name, known);
+      const [close] = closeNames(name, ofServices);
       return `${name}: unknown variable; ${close === undefined ? 'see docs/reference/variables.md' : `did you mean ${close}?`}`;
     });
 }

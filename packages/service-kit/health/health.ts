@@ -4,11 +4,21 @@
  */
 export class Health {
   private readonly checks = new Map<string, () => Promise<void>>();
+  private readonly warmUps: (() => Promise<void>)[] = [];
   private draining = false;
 
   /** `check` rejects if the checked part is unusable. */
   register(name: string, check: () => Promise<void>): void {
     this.checks.set(name, check);
+  }
+
+  /** `work` opens connections before `tristate evolve` gives this process its first requests. */
+  onWarmUp(work: () => Promise<void>): void {
+    this.warmUps.push(work);
+  }
+
+  async warmUp(): Promise<void> {
+    for (const work of this.warmUps) await work();
   }
 
   /** Makes the process unready. It finishes its requests, and ends. */

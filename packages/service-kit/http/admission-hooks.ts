@@ -7,13 +7,10 @@ import { endEvent } from './streams.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Only an order, a transfer or a read of the API has a ticket. */
+    /** Only a request with a priority has a ticket. */
     ticket: Ticket;
   }
 }
-
-/** Route that may serve stale data. Its handler rejects an overdue request if there is none. */
-const degradable = '/api/products/:sku';
 
 /** Calls `start` when it is the request's turn, or else rejects the request before its body is parsed. */
 export function admitRequest(
@@ -22,19 +19,18 @@ export function admitRequest(
   { admission, metrics }: { readonly admission: Admission; readonly metrics: Metrics },
   start: () => void,
 ): void {
-  const { url: route = '' } = request.routeOptions;
-  const kind = kindOf(request.method, route);
+  const { url: route = '', config } = request.routeOptions;
+  const { priority: kind = defaultPriority(request.method, route), mayBeStale = false } = config;
   if (kind === undefined) return start();
   const reject = (): void => {
     const problem = admission.refusal(kind);
     metrics.problems.inc({ code: problem.code });
     sendProblem(reply, problem);
   };
-  request.ticket = admission.enter(kind, { mayBeStale: route === degradable, start, reject });
+  request.ticket = admission.enter(kind, { mayBeStale, start, reject });
   reply.raw.once(endEvent, () => admission.release(kind, request.ticket));
 }
 
-function kindOf(method: string, route: string): RequestKind | undefined {
-  if (method === 'POST' && (route === '/api/orders' || route === '/api/transfers')) return 'order';
+function defaultPriority(method: string, route: string): RequestKind | undefined {
   return (method === 'GET' || method === 'HEAD') && route.startsWith('/api/') ? 'read' : undefined;
 }

@@ -1,7 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { isServed } from '#contract/console/latencies.js';
 import { reportedAs } from '#contract/errors/outcome.js';
-import { branchPrefix } from '#contract/internal-paths.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Traffic } from '../traffic/traffic.js';
 import { isInstanceFault, workTally } from '../traffic/work-tally.js';
@@ -37,17 +36,16 @@ export function countOutcome(
   end(reportedAs[result.outcome], isServed(result));
 }
 
-/** Counts an answered request as work, if it belongs to the public API, or executes a branch at stage 9. */
+/** Counts an answered request as work, if it belongs to the public API, or counts as an order. */
 function countWork(
-  { method, url }: FastifyRequest,
+  { routeOptions, url }: FastifyRequest,
   reply: FastifyReply,
   traffic: Traffic,
   tookMs: number,
 ): void {
-  const isBranch = url.startsWith(branchPrefix);
-  if (!isBranch && !url.startsWith('/api/')) return;
-  const isOrder =
-    (isBranch || (method === 'POST' && url === '/api/orders')) && [200, 201, 409].includes(reply.statusCode);
+  const { countsAsOrder = false } = routeOptions.config;
+  if (!countsAsOrder && !url.startsWith('/api/')) return;
+  const isOrder = countsAsOrder && [200, 201, 409].includes(reply.statusCode);
   const isFault = isInstanceFault(classifyReply(reply));
   traffic.countWork(isFault ? 'failure' : isOrder ? 'order' : 'other', tookMs);
 }

@@ -1,14 +1,12 @@
 import type { FastifyInstance } from 'fastify';
-import { isBuiltIn } from '#contract/service-names.js';
-import type { ProcessConfig } from '../config/process-config.js';
+import type { InstanceConfig } from '../config/instance-config.js';
 
-/** Fails the start of an added service with a route under /api that nginx would not pass to it. */
+/** Fails the start of a service with a route under /api that nginx would not pass to it. */
 export function requireDeclaredRoutes(
   fastify: FastifyInstance,
-  { service, services }: Pick<ProcessConfig, 'service' | 'services'>,
+  { service, services, contains }: InstanceConfig,
 ): void {
-  if (isBuiltIn(service)) return;
-  const declared = services[service]?.routes ?? [];
+  const declared = [service, ...contains].flatMap((name) => services[name]?.routes ?? []);
   fastify.addHook('onRoute', ({ url }) => {
     const isCovered = declared.some((route) => `${url}$` === route || `${url}/`.startsWith(`${route}/`));
     if (url.startsWith('/api/') && !isCovered)

@@ -1,13 +1,10 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { branchPrefix, pricesPath } from '#contract/internal-paths.js';
 import { injectedFailure, requestFaults } from '../disturbances/request-faults.js';
 import { sendProblem, type ProblemFilter } from './problem-filter.js';
 
-/** The work for customers. Probes, metrics, audits and /control stay healthy. */
-const workPrefixes = ['/api/', branchPrefix, pricesPath];
-
-export const isWorkForCustomers = ({ url }: FastifyRequest): boolean =>
-  workPrefixes.some((prefix) => url.startsWith(prefix));
+/** Probes, metrics, audits and /control are no such work, and stay healthy. */
+export const isWorkForCustomers = (request: FastifyRequest): boolean =>
+  request.url.startsWith('/api/') || request.routeOptions.config.servesCustomers === true;
 
 /** Delays or rejects a request if `slow` or `fail` hits it, and otherwise continues with `next`. */
 export async function disturbRequest(

@@ -5,6 +5,8 @@ import { Controller, Get, Module, Param, Res } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { Problem } from '#contract/errors/problem.js';
+import { Pace } from '../overload/pace.js';
+import { DeclareRoute } from './route-declaration.js';
 
 /** Written by the build (services/monolith/write-openapi.ts). */
 const document = new URL('../../../openapi.json', import.meta.url);
@@ -43,9 +45,13 @@ function contentOf(path: string | URL): Buffer {
   return content;
 }
 
+/** The kernel keeps up to 2 MB for each client that does not read its file. */
+const files = new Pace({ perSecond: 10, burst: 30, maxWaitMs: 2_000 });
+
 @Controller('api')
 class DocsController {
   @Get('openapi.json')
+  @DeclareRoute({ pace: files })
   async describe(@Res() reply: FastifyReply): Promise<void> {
     await reply.header('Content-Type', 'application/json; charset=utf-8').send(contentOf(document));
   }
@@ -56,6 +62,7 @@ class DocsController {
   }
 
   @Get('docs/:file')
+  @DeclareRoute({ pace: files })
   async asset(@Param('file') file: string, @Res() reply: FastifyReply): Promise<void> {
     if (file === 'start.js') {
       await reply.header('Content-Type', 'text/javascript; charset=utf-8').send(start);

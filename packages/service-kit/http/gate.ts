@@ -4,7 +4,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { GateChange } from '#contract/gate.js';
 
 /** Requests that read or change customers' data. Calls between the services pass, so that orders in flight can end. */
-const gatedPaths = /^\/(api\/|control\/products)/;
+const isGated = ({ url, routeOptions }: FastifyRequest): boolean =>
+  url.startsWith('/api/') || routeOptions.config.waitsAtGate === true;
 const drainPollMs = 2;
 
 /** Holds requests before any of their work, while `tristate evolve` replaces this process. */
@@ -19,7 +20,7 @@ export class Gate {
   /** Calls `next` when the request may pass. Never calls it for a request that is forwarded. */
   pass(request: FastifyRequest, reply: FastifyReply, next: () => void): void {
     const { current } = this;
-    if (current.state === 'open' || !gatedPaths.test(request.url)) return next();
+    if (current.state === 'open' || !isGated(request)) return next();
     if (current.state === 'forwarding') return forward(request.raw, reply.hijack().raw, current.port);
     this.waiting.push(() => {
       if (!request.raw.socket.destroyed) this.pass(request, reply, next);

@@ -3,7 +3,6 @@ import type { FastifyRequest } from 'fastify';
 import { hashOfKey } from '../auth/callers.js';
 import { bearerToken, secretsEqual } from '../auth/secrets.js';
 import type { Principal, Tokens } from '../auth/tokens.js';
-import type { ProcessConfig } from '../config/process-config.js';
 import { adminTokenHeader } from '#contract/choices.js';
 import { Problem } from '#contract/errors/problem.js';
 
@@ -38,11 +37,11 @@ export function requireAccount(request: FastifyRequest, tokens: Tokens): string 
 }
 
 /** True if the request has the admin token in X-Admin-Token. It removes the header, so that no later code can log it. */
-export function takeAdminToken({ headers }: FastifyRequest, config: Pick<ProcessConfig, 'secrets'>): boolean {
+export function takeAdminToken({ headers }: FastifyRequest, adminTokenHash: string): boolean {
   const token = headers[adminTokenField];
   if (token === undefined) return false;
   delete headers[adminTokenField];
-  return secretsEqual(hashOfKey(token.toString()), config.secrets.adminTokenHash);
+  return secretsEqual(hashOfKey(token.toString()), adminTokenHash);
 }
 
 /** Requires the admin token. Throws 401 without a token, and 403 with any other one. */

@@ -16,7 +16,7 @@ import { codeOfStatus, fromHttpException, type ErrorResponse } from './http-exce
 /** Not logged, since an overload or a fault causes thousands a second. The metrics count them. */
 const counted: ReadonlySet<string> = new Set(['overloaded', 'injected-failure']);
 
-/** The replies of an added service by their raw responses. Middleware, and a filter of its errors, get only the raw response. */
+/** The replies by their raw responses, in a service with middleware. Middleware, and a filter of its errors, get only the raw response. */
 export const serviceReplies = new WeakMap<object, FastifyReply>();
 
 /**
@@ -52,6 +52,26 @@ export class ProblemFilter implements ExceptionFilter {
     const answered = problem ?? new Problem('internal');
     this.count(answered.code);
     return answered;
+  }
+}
+
+/**
+ * Makes problem details the default response of Nest in this process. Nest calls `BaseExceptionFilter` if no filter
+ * matches, and so does a filter that extends it. It would answer a `Problem` with 500, and Nest has no option to replace it.
+ *
+ * @returns a filter for `Problem` alone, so that the service's own global filters never get a `Problem`
+ */
+export function answerWithProblems(problems: ProblemFilter): ExceptionFilter {
+  BaseExceptionFilter.prototype.catch = (error, host) => problems.catch(error, host);
+  return new OnlyProblems(problems);
+}
+
+@Catch(Problem)
+class OnlyProblems implements ExceptionFilter {
+  constructor(private readonly problems: ExceptionFilter) {}
+
+  catch(problem: Problem, host: ArgumentsHost): void {
+    this.problems.catch(problem, host);
   }
 }
 

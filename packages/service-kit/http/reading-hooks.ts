@@ -69,7 +69,7 @@ export function addReadHeaders(
       void reply.headers(sessions.headersOf(requestReads));
       return done(null, payload);
     }
-    const writes = databases?.writesOf(request.routeOptions.url ?? '', requestReads.account);
+    const writes = databases?.writesOf(request.routeOptions.config.contexts, requestReads.account);
     sessions.headersAfterWrite(requestReads, writes).then(
       (headers) => {
         void reply.headers(headers);

@@ -10,12 +10,15 @@ export class ServiceGuard implements CanActivate {
   constructor(private readonly callers: Callers) {}
 
   canActivate(context: ExecutionContext): boolean {
-    const { headers, url } = context.switchToHttp().getRequest<FastifyRequest>();
-    const key = bearerToken(headers.authorization);
-    const caller = key === undefined ? undefined : this.callers.identify(key);
-    if (caller === undefined)
-      throw new Problem('unauthenticated', 'This address requires the key of a service');
-    if (!this.callers.mayCall(caller, url)) throw new Problem('forbidden', `${caller} may not call this`);
+    requireCaller(context.switchToHttp().getRequest<FastifyRequest>(), this.callers);
     return true;
   }
+}
+
+export function requireCaller({ headers, url }: FastifyRequest, callers: Callers): void {
+  const key = bearerToken(headers.authorization);
+  const caller = key === undefined ? undefined : callers.identify(key);
+  if (caller === undefined)
+    throw new Problem('unauthenticated', 'This address requires the key of a service');
+  if (!callers.mayCall(caller, url)) throw new Problem('forbidden', `${caller} may not call this`);
 }

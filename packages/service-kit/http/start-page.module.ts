@@ -1,11 +1,11 @@
 import { Controller, Get, Module, Res } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
-import { ProcessConfig } from '../config/process-config.js';
+import { InstanceConfig } from '../config/instance-config.js';
 import { startPage } from './start-page.js';
 
 @Controller()
 class StartPageController {
-  constructor(private readonly config: ProcessConfig) {}
+  constructor(private readonly config: InstanceConfig) {}
 
   @Get()
   async open(@Res() reply: FastifyReply): Promise<void> {

@@ -6,8 +6,9 @@ import Fastify from 'fastify';
 import { followStreams } from './streams.js';
 
 it('ends an event stream that begins while the server closes', async () => {
-  const fastify = Fastify({ forceCloseConnections: 'idle' });
-  followStreams(fastify);
+  const { Response, endAll } = followStreams();
+  const fastify = Fastify({ forceCloseConnections: 'idle', http: { ServerResponse: Response } });
+  fastify.addHook('preClose', endAll);
   const closing = new Promise<void>((resolve) => fastify.addHook('preClose', async () => resolve()));
   let closed: Promise<unknown> | undefined;
   fastify.get('/', async (_request, reply) => {

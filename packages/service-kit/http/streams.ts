@@ -1,7 +1,6 @@
-// A response stays open while its client does not read, and the stream of an added service can stay open for hours. Such
+// A response stays open while its client does not read, and a stream can stay open for hours. Such
 // a response counts as answered, so it holds no place among the requests in flight, and its end is no failure.
-import type { ServerResponse } from 'node:http';
-import type { FastifyInstance } from 'fastify';
+import { ServerResponse, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 
 /** The event of a response after which its request no longer counts as in flight. It can occur twice. */
 export const endEvent = 'settled';
@@ -28,8 +27,15 @@ export function followEnd(response: ServerResponse): void {
   });
 }
 
+interface Streams {
+  /** The class of the server's responses. */
+  readonly Response: typeof ServerResponse;
+  /** Call this before the server closes. It would wait for event streams in vain, and their clients reconnect elsewhere. */
+  readonly endAll: (done: () => void) => void;
+}
+
 /** Emits `endEvent` on each response that becomes a stream. Keeps event streams open until the server closes. */
-export function followStreams(fastify: FastifyInstance): void {
+export function followStreams(): Streams {
   const eventStreams = new Set<ServerResponse>();
   let isClosing = false;
   const begin = (response: ServerResponse, headArguments: unknown[]): void => {
@@ -45,21 +51,21 @@ export function followStreams(fastify: FastifyInstance): void {
     keepOpen(response);
     response.once('close', () => eventStreams.delete(response));
   };
-  fastify.addHook('onRequest', (_request, { raw }, next) => {
-    // Node has no event for the head, but sends each head through this method.
-    const writeHead = raw.writeHead.bind(raw) as (...args: unknown[]) => typeof raw;
-    raw.writeHead = (...args: unknown[]) => {
-      setImmediate(begin, raw, args);
-      return writeHead(...args);
-    };
-    next();
-  });
-  // The server would wait for these streams in vain. Their clients reconnect to another instance.
-  fastify.addHook('preClose', (done) => {
+  // Node has no event for the head, but sends each head through this method.
+  class Response<Request extends IncomingMessage> extends ServerResponse<Request> {
+    override writeHead(...args: unknown[]): this {
+      // Fastify passes the length with each complete body, so most responses cost nothing here.
+      if ((args[1] as OutgoingHttpHeaders | undefined)?.['content-length'] === undefined)
+        setImmediate(begin, this, args);
+      return super.writeHead(...(args as [number]));
+    }
+  }
+  const endAll = (done: () => void): void => {
     isClosing = true;
     for (const response of eventStreams) endStream(response);
     done();
-  });
+  };
+  return { Response, endAll };
 }
 
 function endStream(response: ServerResponse): void {

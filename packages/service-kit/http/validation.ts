@@ -1,4 +1,5 @@
 import { StandardSchemaValidationPipe, type ArgumentMetadata } from '@nestjs/common';
+import type { z } from 'zod';
 import { fieldErrorsOf, type Issue } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
 import { problemOfEmptyBody } from './json-body.js';
@@ -21,6 +22,13 @@ class SchemaPipe extends StandardSchemaValidationPipe {
    * could not report them as unknown. The JSON parser has already rejected bodies that could change a prototype.
    */
   protected override stripProtoKeys(): void {}
+}
+
+/** Does the same for a route without a controller. */
+export function validate<Value>(schema: z.ZodType<Value>, input: unknown): Value {
+  const parsed = schema.safeParse(input);
+  if (parsed.success) return parsed.data;
+  throw problemOfEmptyBody(input) ?? validationProblem(parsed.error.issues);
 }
 
 export function validationProblem(issues: readonly Issue[]): Problem {

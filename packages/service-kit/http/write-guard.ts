@@ -6,8 +6,6 @@ import type { ContextDatabases } from '#database/contexts/context-databases.js';
 import { sendProblem } from './problem-filter.js';
 
 const readingMethods = new Set(['GET', 'HEAD', 'OPTIONS']);
-/** A token is signed and not stored, so this route only reads. */
-const readsByPost = new Set(['/api/tokens']);
 
 /**
  * Rejects a request that writes while one of its databases accepts no writes. The caller may retry, which it could not
@@ -21,10 +19,10 @@ export function admitWrite(
   metrics: Metrics,
 ): boolean {
   if (readingMethods.has(request.method)) return true;
-  const { url: route = '' } = request.routeOptions;
-  if (!route.startsWith('/api/') || readsByPost.has(route)) return true;
+  const { url: route = '', config } = request.routeOptions;
+  if (!route.startsWith('/api/') || config.onlyReads === true) return true;
   const code = databases
-    .writesOf(route, request.requestReads?.account)
+    .writesOf(config.contexts, request.requestReads?.account)
     .databases.map((database) => database.refusal())
     .find((one) => one !== undefined);
   if (code === undefined) return true;
@@ -35,8 +33,8 @@ export function admitWrite(
 }
 
 /**
- * `no-primary` promises that the request has written nothing, but the database only knows this of one statement. The
- * built-in routes are tested for the difference. Those of an added service may have written before, so their outcome is
+ * `no-primary` promises that the request has written nothing, but the database only knows this of one statement.
+ * Unless its service declares `hasAtomicRoutes`, a route may have written before, so its outcome is
  * unknown. The same holds for the refusal of a service that the route has called. Only `too-many-orders` stays, because
  * its promise is about the transaction.
  */

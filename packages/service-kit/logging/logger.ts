@@ -1,5 +1,5 @@
 import { format } from 'node:util';
-import type { Abstract, LoggerService } from '@nestjs/common';
+import { Logger as ApplicationLogger, type Abstract, type LoggerService } from '@nestjs/common';
 import {
   pino,
   stdTimeFunctions,
@@ -8,7 +8,6 @@ import {
   type Logger as PinoLogger,
   type LoggerOptions,
 } from 'pino';
-import type { ProcessConfig } from '../config/process-config.js';
 import { currentScope } from './correlation.js';
 
 export type Logger = PinoLogger;
@@ -22,7 +21,7 @@ const secretFields = ['err.command.args', 'err.previousErrors', 'err.input'];
  * Writes JSON lines to standard output, with the name of the process and the correlation id of the request.
  */
 export function createLogger(
-  config: Pick<ProcessConfig, 'name' | 'logLevel'> & { readonly service: string },
+  config: Readonly<Record<'name' | 'service' | 'logLevel', string>>,
   destination?: DestinationStream,
 ): Logger {
   const options: LoggerOptions = {
@@ -39,12 +38,22 @@ export function createLogger(
   return pino(options, destination);
 }
 
+/** Sends warnings and errors to Nest's logger, in an application without `ServiceModule`. */
+export function loggerOfNest(context: string): Logger {
+  const logger = new ApplicationLogger(context);
+  const write = (line: string): void => {
+    const { level, msg, err } = JSON.parse(line) as { level: Level; msg: string; err?: Error };
+    logger[level === 'warn' ? 'warn' : 'error'](err === undefined ? msg : `${msg}: ${err.message}`);
+  };
+  return createLogger({ name: context, service: context, logLevel: 'warn' }, { write });
+}
+
 /** The parts of Nest that report each module and each route at the start. */
 const startContexts = /^(NestFactory|InstanceLoader|RoutesResolver|RouterExplorer|NestApplication)$/;
 
 /** Sends the messages of Nest's `Logger` to the process's logger. Nest's start-up messages have the level debug. */
 export class NestLogger implements LoggerService {
-  constructor(private readonly logger: Logger) {}
+  constructor(protected readonly logger: Logger) {}
 
   log(message: unknown, ...rest: unknown[]): void {
     const context = rest.at(-1);

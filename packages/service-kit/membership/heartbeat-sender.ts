@@ -5,7 +5,9 @@ import {
 } from '#generated/tristate/membership/v1/membership.js';
 import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { Address } from '#database/config.js';
-import type { ProcessConfig } from '../config/process-config.js';
+import type { InstanceConfig } from '../config/instance-config.js';
+import type { TransportConfig } from '../config/transport-config.js';
+import type { Admission } from '../overload/admission.js';
 import type { ServiceClients } from '../calls/service-clients.js';
 import { StreamChannel } from '../grpc/stream-channel.js';
 import type { Logger } from '../logging/logger.js';
@@ -14,17 +16,12 @@ import type { MembershipView } from './members-view.js';
 import { fromWire } from '#contract/membership/view.js';
 
 interface SenderParts {
-  readonly config: ProcessConfig;
-  /** HOST:PORT of the control plane. */
-  readonly controlPlane: string;
+  readonly intervalMs: number;
+  readonly instance: InstanceConfig;
+  readonly transport: TransportConfig;
   readonly clients: ServiceClients;
   readonly view: MembershipView;
-  /** Number of requests in flight. */
-  readonly inFlight: () => number;
-  /** Whether this process is overloaded. */
-  readonly isOverloaded: () => boolean;
-  /** Maximum delay of the event loop since the previous call. */
-  readonly takeMaxDelayMs: () => number;
+  readonly admission: Admission;
   readonly logger: Logger;
 }
 
@@ -44,7 +41,9 @@ export class HeartbeatSender {
 
   /** Starts the heartbeats: the process accepts requests from now on. */
   start(): void {
-    const { clients, controlPlane, view, logger } = this.parts;
+    const { clients, transport, view, logger } = this.parts;
+    const [controlPlane] = transport.peers.get('control-plane') ?? [];
+    if (controlPlane === undefined) return;
     this.channel = new StreamChannel<Heartbeat, WireView>(
       {
         ...clients.streamsTo(controlPlane, MembershipService.join),
@@ -56,9 +55,9 @@ export class HeartbeatSender {
     this.planBeat();
   }
 
-  /** Whether the stream to the control plane is open. */
-  get isHeard(): boolean {
-    return this.channel?.isOpen === true;
+  /** Whether the stream to the control plane is open. Undefined in a shop without a control plane. */
+  get isHeard(): boolean | undefined {
+    return this.channel?.isOpen;
   }
 
   /** Drains this process by way of the control plane. Heartbeats continue, so that it does not become suspected. */
@@ -73,7 +72,7 @@ export class HeartbeatSender {
   }
 
   private planBeat(): void {
-    const pauseMs = untilSharedBeatMs(Date.now(), this.parts.config.heartbeat.intervalMs);
+    const pauseMs = untilSharedBeatMs(Date.now(), this.parts.intervalMs);
     this.timer = setTimeout(() => {
       this.planBeat();
       this.beat();
@@ -83,24 +82,24 @@ export class HeartbeatSender {
   private beat(): void {
     const { channel } = this;
     if (channel?.isOpen !== true || channel.unsent >= maxUnsent) return;
-    const { config, inFlight, isOverloaded, takeMaxDelayMs } = this.parts;
-    const { http, grpc, rpc, advertisedHost } = config;
+    const { instance, admission } = this.parts;
+    const { transport, callAddress } = this.parts.transport;
     const addressOf = (address: Address | undefined): string =>
-      address === undefined ? '' : `${advertisedHost}:${address.port}`;
+      address === undefined ? '' : `${instance.advertisedHost}:${address.port}`;
     channel.write({
-      name: config.name,
-      service: config.service,
+      name: instance.name,
+      service: instance.service,
       incarnation: this.incarnation,
-      httpAddress: addressOf(http),
-      grpcAddress: addressOf(grpc),
-      rpcAddress: addressOf(rpc),
-      version: config.version,
-      canaryPercent: config.canaryPercent,
+      httpAddress: addressOf(instance.http),
+      grpcAddress: transport === 'rpc' ? '' : addressOf(callAddress),
+      rpcAddress: transport === 'rpc' ? addressOf(callAddress) : '',
+      version: instance.version,
+      canaryPercent: instance.canaryPercent,
       load: this.load(),
-      inFlight: inFlight(),
-      eventLoopLagMs: Math.round(takeMaxDelayMs() * 10) / 10,
+      inFlight: admission.inFlight,
+      eventLoopLagMs: Math.round(admission.takeMaxDelayMs() * 10) / 10,
       leaving: this.leaving,
-      overloaded: isOverloaded(),
+      overloaded: admission.isOverloaded,
       ...workTally.take(),
     });
   }

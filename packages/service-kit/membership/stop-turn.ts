@@ -5,8 +5,9 @@
 import { lookup } from 'node:dns/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { rolloutRankOf } from '#contract/membership/rollout-order.js';
+import { neededServices } from '#contract/service-names.js';
 import type { View } from '#contract/membership/view.js';
-import type { ProcessConfig } from '../config/process-config.js';
+import type { InstanceConfig } from '../config/instance-config.js';
 import type { MembershipView } from './members-view.js';
 
 /** A member that stays away for longer has been removed, or cannot start. */
@@ -19,8 +20,6 @@ const nextInstanceMs = 6_000;
 const slotMs = 500;
 /** The slot after a member has not returned in time. The node may then be so busy that a new view needs seconds. */
 const busySlotMs = 4_000;
-/** The shop cannot sell without these services. */
-const neededServices = ['account', 'inventory', 'coordinator', 'order'];
 const pollMs = 100;
 const lookUpIntervalMs = 1_000;
 
@@ -86,20 +85,18 @@ export function isNameGone(
 /**
  * Follows the view from now on.
  * @param isHeard whether the control plane is available
- * @returns the function that waits for this process's turn to stop, for at most `config.maxTurnWaitMs`
+ * @returns the function that waits for this process's turn to stop, for at most `maxTurnWaitMs`
  */
 export function followReplacements(
-  { service, advertisedHost, maxTurnWaitMs = 0 }: ProcessConfig,
+  { service, advertisedHost, maxTurnWaitMs }: InstanceConfig & { readonly maxTurnWaitMs: number },
   view: MembershipView,
   isHeard: () => boolean,
 ): () => Promise<void> {
   const replacements = new Replacements();
   const observe = (): void => replacements.observe(isHeard() ? view.current() : undefined, performance.now());
-  if (maxTurnWaitMs > 0) {
-    view.onChange(observe);
-    // The loss of the control plane changes no view.
-    setInterval(observe, maxAbsenceMs / 3).unref();
-  }
+  view.onChange(observe);
+  // The loss of the control plane changes no view.
+  setInterval(observe, maxAbsenceMs / 3).unref();
   return async () => {
     const askedAtMs = performance.now();
     let deadlineMs = askedAtMs + maxTurnWaitMs;

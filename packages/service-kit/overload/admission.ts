@@ -1,6 +1,6 @@
-import type { OverloadConfig } from '../config/process-config.js';
+import type { AdmissionConfig } from '../config/admission-config.js';
 import { Problem } from '#contract/errors/problem.js';
-import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
+import { preparesTransactions, type ProtocolName } from '#contract/choices.js';
 import { untilSharedBeatMs } from '#protocols/shared-beat.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Settings } from '../settings/settings.js';
@@ -39,7 +39,7 @@ const maxAcceptingMs = 50;
 const pace = { decrease: 0.8, increase: 1.1, increaseWithRoom: 1.5, min: 2 };
 
 interface AdmissionParts {
-  readonly config: OverloadConfig;
+  readonly config: Pick<AdmissionConfig, 'ordersInFlight' | 'readsInFlight'>;
   /** Orders that take longer are answered with 202. */
   readonly orderDeadlineMs: number;
   readonly settings: Pick<Settings, 'sheds'>;
@@ -110,8 +110,8 @@ export class Admission {
    *
    * @throws Problem `overloaded`, before the order has any effect
    */
-  async order<T>(ticket: Ticket, work: () => Promise<T>, protocol?: CommitProtocolName): Promise<T> {
-    const prepared = protocol === '2pc' || protocol === '3pc' ? this.preparedLimit : undefined;
+  async order<T>(ticket: Ticket, work: () => Promise<T>, protocol?: ProtocolName): Promise<T> {
+    const prepared = preparesTransactions(protocol) ? this.preparedLimit : undefined;
     // Without a holder, the caller has left, and another order may have got the place.
     if (this.parts.settings.sheds && (ticket.holders === 0 || prepared?.isFull === true))
       throw this.refusal('order');

@@ -94,7 +94,7 @@ export class SimulatedShop implements Machine {
     this.random = seededRandom(seed);
     const start = (kind: RequestKind): Instance => {
       const admission = new Admission({
-        config: { enabled: true, ordersInFlight: 72, readsInFlight: 96 },
+        config: { ordersInFlight: 72, readsInFlight: 96 },
         orderDeadlineMs: 2_000,
         settings: this,
         metrics: new Metrics({ service: kind, process: kind }),

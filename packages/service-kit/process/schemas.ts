@@ -7,7 +7,7 @@ import type { Database, Statement } from '#database/postgres/database.js';
 import { listsAllFiles, migrate } from '#database/postgres/migrations.js';
 
 /**
- * A schema with the folder of its migrations, from the project's root. A context has a schema of the same
+ * A schema with the folder of its migrations, from the checkout or from the working folder. A context has a schema of the same
  * name.
  */
 export interface SchemaMigrations {

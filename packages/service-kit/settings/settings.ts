@@ -2,17 +2,12 @@ import {
   allProtections,
   cacheProtectionNames,
   settingsSchema,
-  type CacheProtection,
   type CacheProtections,
   type SettingsChange,
 } from '#contract/control/settings.js';
+import type { ConfiguredSettings } from '../config/settings-config.js';
 
 const allOn = allProtections(true);
-
-interface ConfiguredSettings {
-  readonly overload: { readonly enabled: boolean };
-  readonly redis?: { readonly disabledProtections?: readonly CacheProtection[] | undefined } | undefined;
-}
 
 /** Settings of one process. Changes by the control plane end with its stream. */
 export class Settings {
@@ -36,7 +31,7 @@ export class Settings {
     this.change = json === '' ? {} : settingsSchema.parse(JSON.parse(json));
     const { cache = {} } = this.change;
     this.protections = { ...allOn };
-    const disabled = this.configured.redis?.disabledProtections ?? [];
+    const disabled = this.configured.disabledProtections ?? [];
     for (const name of cacheProtectionNames) this.protections[name] = cache[name] ?? !disabled.includes(name);
   }
 }

@@ -18,7 +18,7 @@ import {
   serviceNameEnvDetector,
 } from '@opentelemetry/resources';
 import { BatchSpanProcessor, RandomIdGenerator, TracerProvider } from '@opentelemetry/sdk-trace';
-import type { ProcessConfig } from '../config/process-config.js';
+import type { InstanceConfig } from '../config/instance-config.js';
 import type { TracingConfig } from '../config/tracing-config.js';
 import type { Logger } from '../logging/logger.js';
 import { samplerOf } from './sampler.js';
@@ -38,7 +38,7 @@ const maxCloseMs = 2_000;
 /** Starts the OpenTelemetry SDK. Import this module on demand: it loads all of the SDK. */
 export function startSdkTracer(
   { url, protocol }: TracingConfig,
-  { service, name, version, consoleUrl }: Pick<ProcessConfig, 'service' | 'name' | 'version' | 'consoleUrl'>,
+  { service, name, version, consoleUrl }: Pick<InstanceConfig, 'service' | 'name' | 'version' | 'consoleUrl'>,
   logger: Logger,
 ): Tracer {
   logDiagnostics(logger);

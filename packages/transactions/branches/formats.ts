@@ -3,11 +3,11 @@ import {
   type Branch as WireBranch,
   type Intent as WireIntent,
 } from '#generated/tristate/transaction/v1/transaction.js';
-import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
+import type { ProtocolName } from '#contract/choices.js';
 import { actionNamePattern, type Branch } from './branch.js';
 import { fromLegacy, type LegacyAction } from './legacy-branches.js';
 
-export const wireProtocol: Record<CommitProtocolName, Protocol> = {
+export const wireProtocol: Record<ProtocolName, Protocol> = {
   none: Protocol.NONE,
   saga: Protocol.SAGA,
   tcc: Protocol.TCC,
@@ -15,8 +15,8 @@ export const wireProtocol: Record<CommitProtocolName, Protocol> = {
   '3pc': Protocol.THREE_PHASE_COMMIT,
 };
 
-export const protocolOfWire: ReadonlyMap<Protocol, CommitProtocolName> = new Map(
-  Object.entries(wireProtocol).map(([name, wire]) => [wire, name as CommitProtocolName]),
+export const protocolOfWire: ReadonlyMap<Protocol, ProtocolName> = new Map(
+  Object.entries(wireProtocol).map(([name, wire]) => [wire, name as ProtocolName]),
 );
 
 /** An action as JSON: `$case` is its name, and the field of that name has its payload. */
@@ -63,7 +63,7 @@ export function toWire({ participant, action, payload, routingKey, initiator }: 
 /** @param status of an order, a transfer or another intent */
 export function toWireIntent(
   status: string,
-  { protocol, branches }: { readonly protocol: CommitProtocolName; readonly branches: readonly Branch[] },
+  { protocol, branches }: { readonly protocol: ProtocolName; readonly branches: readonly Branch[] },
 ): WireIntent {
   return { status, protocol: wireProtocol[protocol], branches: branches.map(toWire) };
 }

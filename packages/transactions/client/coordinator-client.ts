@@ -4,11 +4,11 @@ import { noteReportedPosition } from '#database/consistency/reported-position.js
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Outcome } from '#protocols/commit/messages.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { TransportConfig } from '#service-kit/config/transport-config.js';
 import { currentReading } from '#service-kit/logging/correlation.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { Metrics } from '#service-kit/metrics/metrics.js';
-import type { ProcessParts } from '#service-kit/process/process-parts.js';
+import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import { unauditedInitiator, type Branch } from '../branches/branch.js';
 import { toWire, wireProtocol } from '../branches/formats.js';
@@ -73,28 +73,16 @@ export class CoordinatorClient {
   }
 }
 
-type ClientParts = Pick<ProcessParts, 'config' | 'serviceClients' | 'trace' | 'metrics' | 'logger'>;
-
-/** Undefined in stages without a coordinator. */
-export function connectToCoordinator(parts: ClientParts): CoordinatorClient | undefined {
-  const { config, serviceClients: clients, trace, metrics, logger } = parts;
-  const addresses = config.peers.get('coordinator');
-  if (addresses === undefined) return undefined;
-  return new CoordinatorClient(
-    new CoordinatorChannels({ clients, addresses, trace, metrics, logger }),
-    logger,
-  );
-}
-
 /** Provides `CoordinatorClient`, or undefined in stages without a coordinator. */
-export const coordinatorClientProvider: Provider = {
+export const coordinatorClientProvider: Provider = typedFactory({
   provide: CoordinatorClient,
-  inject: [ProcessConfig, ServiceClients, Trace, Metrics, Logger],
-  useFactory: (
-    config: ProcessConfig,
-    serviceClients: ServiceClients,
-    trace: Trace,
-    metrics: Metrics,
-    logger: Logger,
-  ) => connectToCoordinator({ config, serviceClients, trace, metrics, logger }),
-};
+  inject: [TransportConfig, ServiceClients, Trace, Metrics, Logger],
+  useFactory: ({ peers }, clients, trace, metrics, logger) => {
+    const addresses = peers.get('coordinator');
+    if (addresses === undefined) return undefined;
+    return new CoordinatorClient(
+      new CoordinatorChannels({ clients, addresses, trace, metrics, logger }),
+      logger,
+    );
+  },
+});

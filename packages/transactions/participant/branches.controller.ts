@@ -1,6 +1,7 @@
 import { Body, Controller, Param, Put, UseGuards } from '@nestjs/common';
+import { DeclareRoute } from '#service-kit/http/route-declaration.js';
 import { ServiceGuard } from '#service-kit/http/service-guard.js';
-import { Database, requireDatabase } from '#database/postgres/database.js';
+import { Database } from '#database/postgres/database.js';
 import { branchPrefix } from '#contract/internal-paths.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import {
@@ -18,12 +19,13 @@ import { executeBranch } from './single-branches.js';
 @UseGuards(ServiceGuard)
 export class BranchesController {
   constructor(
-    private readonly database: Database | undefined,
+    private readonly database: Database,
     private readonly participant: Participant,
     private readonly trace: Trace,
   ) {}
 
   @Put(':gid/:branch')
+  @DeclareRoute({ servesCustomers: true, countsAsOrder: true })
   async change(
     @Param('gid', { schema: gidSchema }) gid: string,
     @Param('branch', { schema: branchIndexSchema }) branch: number,
@@ -32,7 +34,7 @@ export class BranchesController {
     const { database, participant, trace } = this;
     const cancels = change.state === 'cancelled';
     return executeBranch(
-      { database: requireDatabase(database), participant, trace },
+      { database, participant, trace },
       {
         ...change,
         action: change.action.$case,

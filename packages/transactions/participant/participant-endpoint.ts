@@ -38,7 +38,12 @@ export async function serveParticipant(
     endpoint.push(BranchReply.create({ actions: participant.actions }));
   };
   const implementation: ParticipantServer = { exchange, execute };
-  server.add(ParticipantService, implementation, endpoint);
+  // A participant that has closed its streams must not take the silence of the coordinator for a timeout.
+  const drain = (): void => {
+    void participant.stop();
+    endpoint.drain();
+  };
+  server.add(ParticipantService, implementation, { drain });
   await untilReachable(() => participant.start((reply) => endpoint.push(reply)), logger);
 }
 

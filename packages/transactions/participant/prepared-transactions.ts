@@ -1,5 +1,4 @@
-import type { ProtocolName } from '#contract/choices.js';
-import { commitProtocols } from '#protocols/commit/catalogue.js';
+import { preparesTransactions, type ProtocolName } from '#contract/choices.js';
 import { acknowledgesNothing, type Session, type Statement } from '#database/postgres/sql.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { sleep, systemClock, type Clock } from '../runtime/clock.js';
@@ -61,9 +60,7 @@ export async function requirePreparedTransactions(
   database: Pick<BranchDatabase, 'run'>,
   protocol: ProtocolName,
 ): Promise<void> {
-  if (!commitProtocols[protocol].prepares) return;
-  const [row] = await database.run(maxPrepared, []);
-  if (row?.max !== '0') return;
+  if (!preparesTransactions(protocol) || (await allowsPrepared(database))) return;
   throw new Error(
     `orders.protocol is ${protocol}, but the database server has prepared transactions off: ` +
       'set max_prepared_transactions to one for each branch in flight (256 for example) and restart it, ' +
@@ -214,4 +211,9 @@ class PreparedBefore extends Error {}
 function answerWithoutVote(applied: ApplyResult): Answer {
   if (applied.result === 'applied') return doneBefore;
   return { type: 'refused', code: applied.code, did: `refused ${applied.code}` };
+}
+
+export async function allowsPrepared(database: Pick<BranchDatabase, 'run'>): Promise<boolean> {
+  const [row] = await database.run(maxPrepared, []);
+  return row?.max !== '0';
 }

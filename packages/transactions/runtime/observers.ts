@@ -13,3 +13,12 @@ export interface Count {
 export interface Level {
   set(value: number): void;
 }
+
+const ignore = (): void => undefined;
+
+/** The metrics of a participant that no process publishes. */
+export const noMetrics = {
+  branches: { observe: ignore },
+  messagesRejected: { inc: ignore },
+  setsDivided: { inc: ignore },
+};

@@ -2,11 +2,14 @@ import { Body, Controller, Get, HttpCode, Param, Post, Req, Res, UseGuards } fro
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { Tokens, type Principal } from '#service-kit/auth/tokens.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { DeclareRoute, InstanceConfig } from 'tristate-shop/service';
+import { Secrets } from '#service-kit/config/read-secrets.js';
+import { Pace } from '#service-kit/overload/pace.js';
 import { Problem } from '#contract/errors/problem.js';
 import { callerLeft } from '#service-kit/http/caller-left.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
+import { AccountConfig } from '../config.js';
 import { DeviceProofs } from '../domain/device-proofs.js';
 import { GuessLimits, type Guess } from '../domain/guess-limits.js';
 import { logIn } from '../domain/log-in.js';
@@ -27,6 +30,12 @@ const deviceCookie = 'tristate-device';
 const deviceInCookies = new RegExp(`(?:^|; *)${deviceCookie}=([^;]+)`);
 const deviceLifetimeSeconds = 365 * 24 * 60 * 60;
 
+/**
+ * Each request costs a query, even if its password is never hashed. With the deadline of a hash, the wait stays below the
+ * timeout of nginx.
+ */
+const pace = new Pace({ perSecond: 100, burst: 100, maxWaitMs: 2_000 });
+
 @Controller('api')
 export class AccountsController {
   private readonly limit = new GuessLimits();
@@ -35,14 +44,16 @@ export class AccountsController {
   constructor(
     private readonly accounts: PostgresAccounts,
     private readonly tokens: Tokens,
-    private readonly config: ProcessConfig,
+    private readonly config: AccountConfig,
+    private readonly instance: InstanceConfig,
+    { tokenKey }: Secrets,
   ) {
-    const { tokenKey } = config.secrets;
     if (tokenKey === undefined) throw new Error('The account service needs the secret token-key');
     this.devices = new DeviceProofs(tokenKey);
   }
 
   @Post('accounts')
+  @DeclareRoute({ pace, contexts: ['account'] })
   async open(
     @Body({ schema: newAccountSchema }) body: z.infer<typeof newAccountSchema>,
     @Req() http: FastifyRequest,
@@ -57,7 +68,9 @@ export class AccountsController {
     return opened.account;
   }
 
+  /** A token is signed and not stored, so a log-in needs no primary. */
   @Post('tokens')
+  @DeclareRoute({ pace, contexts: ['account'], onlyReads: true })
   @HttpCode(201)
   async logIn(
     @Body({ schema: credentialsSchema }) body: z.infer<typeof credentialsSchema>,
@@ -101,8 +114,12 @@ export class AccountsController {
   }
 
   /** nginx appends the client to X-Forwarded-For. Without nginx, the client could invent all of that header. */
-  private addressOf({ headers, ip }: FastifyRequest, owner: string): Pick<Guess, 'address' | 'addressHash'> {
-    const hasNginx = this.config.stage >= firstStageWithNginx;
+  private addressOf(
+    { headers, socket }: FastifyRequest,
+    owner: string,
+  ): Pick<Guess, 'address' | 'addressHash'> {
+    const ip = socket.remoteAddress ?? '';
+    const hasNginx = this.instance.stage >= firstStageWithNginx;
     const forwarded = headers['x-forwarded-for']?.toString();
     const chain = (hasNginx ? (forwarded ?? ip) : [forwarded ?? [], ip].flat().join()).split(',');
     const addresses = chain.map((address) => address.trim());

@@ -1,5 +1,9 @@
-import { hashOfNobody, refuseIfHashWouldBeLate, verifyPassword } from '#service-kit/auth/passwords.js';
-import type { PasswordCost } from '#service-kit/config/process-config.js';
+import {
+  hashOfNobody,
+  refuseIfHashWouldBeLate,
+  verifyPassword,
+  type PasswordCost,
+} from '#service-kit/auth/passwords.js';
 import type { Principal } from '#service-kit/auth/tokens.js';
 import type { Accounts } from './accounts.js';
 import type { Guess, GuessLimits } from './guess-limits.js';

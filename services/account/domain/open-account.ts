@@ -1,6 +1,5 @@
 import { v7 as uuidv7 } from 'uuid';
-import { hashPassword, refuseIfHashWouldBeLate } from '#service-kit/auth/passwords.js';
-import type { PasswordCost } from '#service-kit/config/process-config.js';
+import { hashPassword, refuseIfHashWouldBeLate, type PasswordCost } from '#service-kit/auth/passwords.js';
 import type { Accounts } from './accounts.js';
 
 export interface OpenAccountRequest {

@@ -3,7 +3,7 @@ import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { Trace } from '#service-kit/trace/trace.js';
-import { CoordinatorClient, coordinatorClientProvider } from '#transactions/client/coordinator-client.js';
+import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import { ResumeLoop } from '#transactions/client/resume-loop.js';
 import { CoordinatedTransfers } from './adapters/coordinated-transfers.js';
 import { LocalTransfers } from './adapters/local-transfers.js';
@@ -16,7 +16,6 @@ import { TransferExecution, type Transfer } from './domain/transfers.js';
 @Module({
   controllers: [TransfersController],
   providers: [
-    coordinatorClientProvider,
     typedFactory({
       provide: PostgresTransfers,
       inject: [ContextDatabases],

@@ -1,6 +1,6 @@
 import { participantsOf } from '#contract/declarations.js';
 import type { Topology } from '#contract/control/schemas.js';
-import type { ProcessConfig } from '#service-kit/config/process-config.js';
+import type { ControlPlaneConfig } from '../config.js';
 import { send } from '#service-kit/rest/send.js';
 import { eventsPrefix } from '#contract/internal-paths.js';
 import { eventsReplySchema } from '#service-kit/events/events-resource.js';
@@ -18,7 +18,7 @@ const readEventsMs = 1_500;
 /** Calls every process of the topology over HTTP, including this one, if there are no control streams. */
 export async function readEventsOverHttp(
   gid: string,
-  { topology, secrets, services }: Pick<ProcessConfig, 'topology' | 'secrets' | 'services'>,
+  { topology, secrets, services }: Pick<ControlPlaneConfig, 'topology' | 'secrets' | 'services'>,
 ): Promise<RememberedEvents> {
   const recording = ['monolith', ...participantsOf(services)];
   const processes = topology?.processes.filter(({ service }) => recording.includes(service)) ?? [];

@@ -1,6 +1,6 @@
 import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { ControlPlaneConfig } from '../config.js';
 import { declaredLinks } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
@@ -16,7 +16,7 @@ export const BOOKS = Symbol('BOOKS');
 export class ControlController {
   constructor(
     @Inject(BOOKS) private readonly books: () => Books,
-    private readonly config: ProcessConfig,
+    private readonly config: ControlPlaneConfig,
     private readonly control: ProcessControl,
   ) {}
 

@@ -4,7 +4,7 @@ import { selfActionSchema, type SelfAction, type SelfReply } from '#contract/con
 import type { ProcessPulse } from '#contract/control/process-openapi.js';
 import type { Topology } from '#contract/control/schemas.js';
 import { Problem } from '#contract/errors/problem.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { ControlPlaneConfig } from '../config.js';
 import { actOnSelf } from '#service-kit/faults/self-actions.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { Logger } from '#service-kit/logging/logger.js';
@@ -16,7 +16,7 @@ import { ProcessControl } from '../process-control.js';
 @UseGuards(AdminGuard)
 export class ProcessesController {
   constructor(
-    private readonly config: ProcessConfig,
+    private readonly config: ControlPlaneConfig,
     private readonly logger: Logger,
     private readonly control: ProcessControl,
   ) {}

@@ -1,5 +1,5 @@
 import { findName } from '#input/names.js';
-import type { BalancingConfig } from '#service-kit/config/process-config.js';
+import type { BalancingConfig } from '../config.js';
 import { adaptedFactor } from '#protocols/balancing/adaptive-weight.js';
 import {
   clientStrategies,

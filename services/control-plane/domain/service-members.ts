@@ -1,4 +1,4 @@
-import type { HeartbeatConfig } from '#service-kit/config/process-config.js';
+import type { HeartbeatConfig } from '../config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { canaryName } from '#contract/canaries.js';
 import { asConfigured, type BalancingView, type Shedding, type View } from '#contract/membership/view.js';

@@ -1,4 +1,4 @@
-import type { DatabaseFailoverConfig, ProcessConfig } from '#service-kit/config/process-config.js';
+import type { DatabaseFailoverConfig, FailoverConfig } from '../config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { SynchronousMode } from '#contract/choices.js';
 import { groupByCluster } from '#contract/database/cluster-names.js';
@@ -23,10 +23,9 @@ interface Epoch {
  * no server has an epoch, the cluster is new, and there is nothing to restore.
  */
 export async function recoverRecords(
-  { database, databaseFailover }: Pick<ProcessConfig, 'database' | 'databaseFailover'>,
+  { database, databaseFailover }: FailoverConfig,
   logger: Logger,
 ): Promise<void> {
-  if (database === undefined || databaseFailover === undefined) return;
   await Promise.all(
     Array.from(groupByCluster(database.members), ([cluster, members]) => {
       const recordPath = recordPathOf(databaseFailover.recordPath, cluster);

@@ -14,7 +14,8 @@ import {
 } from '@nestjs/common';
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { InstanceConfig } from '#service-kit/config/instance-config.js';
+import { FailoverConfig } from '../config.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { refuseDuringEvolve } from '../adapters/evolve-run.js';
 import type { ClusterView } from '../domain/describe-cluster.js';
@@ -43,7 +44,8 @@ type ShownCluster = ClusterView & { readonly name: string; readonly failover: st
 export class DatabaseController {
   constructor(
     private readonly clusters: WatchedClusters,
-    private readonly config: ProcessConfig,
+    private readonly config: FailoverConfig,
+    private readonly instance: InstanceConfig,
   ) {}
 
   @Get()
@@ -117,12 +119,12 @@ export class DatabaseController {
 
   /** Every change of a mode passes here: from the command line, the console, a lab or a client of the API. */
   private changeable({ cluster, by }: ModeQuery): readonly WatchedCluster[] {
-    if (by !== 'launcher') refuseDuringEvolve(this.config.databaseFailover?.evolveRecordPath);
+    if (by !== 'launcher') refuseDuringEvolve(this.config.databaseFailover.evolveRecordPath);
     return this.clusters.oneOrAll(cluster);
   }
 
   private describe({ name, operator }: WatchedCluster): ShownCluster {
-    return { name, ...operator.show(), failover: this.config.name };
+    return { name, ...operator.show(), failover: this.instance.name };
   }
 
   /** Ends one lag, or those of all clusters. @returns their number */

@@ -1,4 +1,5 @@
 import { Controller, Get, Query, UseGuards } from '@nestjs/common';
+import { DeclareRoute } from 'tristate-shop/service';
 import { pricesQuerySchema, type Prices } from '#contract/inventory/prices-resource.js';
 import { pricesPath } from '#contract/internal-paths.js';
 import { ServiceGuard } from '#service-kit/http/service-guard.js';
@@ -11,6 +12,7 @@ export class PricesController {
   constructor(private readonly products: PostgresProducts) {}
 
   @Get()
+  @DeclareRoute({ servesCustomers: true })
   async quote(@Query({ schema: pricesQuerySchema }) { sku }: { sku: string[] }): Promise<Prices> {
     const prices = await this.products.quote(sku);
     return { prices: [...prices].map(([sku, priceMinor]) => ({ sku, priceMinor })) };

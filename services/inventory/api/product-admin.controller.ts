@@ -2,7 +2,7 @@ import { Body, Controller, Delete, Get, Optional, Param, Post, UseGuards } from 
 import type { z } from 'zod';
 import { CachePerDatabase } from '#cache/cache-per-database.js';
 import { Problem } from '#contract/errors/problem.js';
-import { AdminGuard } from '#service-kit/http/admin-guard.js';
+import { AdminGuard, DeclareRoute } from 'tristate-shop/service';
 import { addProduct } from '../domain/add-product.js';
 import type { Product } from '../domain/products.js';
 import { PostgresProducts } from '../adapters/products.js';
@@ -18,6 +18,7 @@ export class ProductAdminController {
   ) {}
 
   @Post()
+  @DeclareRoute({ waitsAtGate: true })
   async add(@Body({ schema: newProductSchema }) product: z.infer<typeof newProductSchema>): Promise<Product> {
     const added = await addProduct(this.products, this.cache, product);
     if (added === 'sku-taken') throw new Problem('sku-taken', `A product with the SKU ${product.sku} exists`);
@@ -25,16 +26,19 @@ export class ProductAdminController {
   }
 
   @Get('cache')
+  @DeclareRoute({ waitsAtGate: true })
   showCache(): CacheState {
     return { enabled: this.cache !== undefined };
   }
 
   @Delete('cache')
+  @DeclareRoute({ waitsAtGate: true })
   evictAll(): Promise<CacheState> {
     return this.evict(undefined);
   }
 
   @Delete('cache/:sku')
+  @DeclareRoute({ waitsAtGate: true })
   evictOne(@Param('sku', { schema: skuSchema }) sku: string): Promise<CacheState> {
     return this.evict(sku);
   }

@@ -2,6 +2,7 @@ import { Controller, Get, Optional, Param, Query, Res } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
 import { CachePerDatabase } from 'tristate-shop/cache';
+import { Priority } from 'tristate-shop/service';
 import { productQuerySchema, type productPageSchema } from '#contract/inventory/products.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -31,6 +32,7 @@ export class ProductsController {
   }
 
   @Get(':sku')
+  @Priority('read', { mayBeStale: true })
   async show(
     @Param('sku', { schema: skuSchema }) sku: string,
     @Res({ passthrough: true }) reply: FastifyReply,

@@ -2,7 +2,8 @@ import { Body, Controller, Get, Param, Post, Query, Req, Res, UseGuards } from '
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import type { Principal } from '#service-kit/auth/tokens.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { DeclareRoute, Priority } from 'tristate-shop/service';
+import { TransactionsConfig } from '#service-kit/config/transactions-config.js';
 import { Problem } from '#contract/errors/problem.js';
 import { paging } from '#contract/openapi/paging.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
@@ -27,7 +28,7 @@ export class OrdersController {
   constructor(
     private readonly placeOrder: PlaceOrder,
     private readonly orders: Orders,
-    private readonly config: ProcessConfig,
+    private readonly config: TransactionsConfig,
     private readonly admission: Admission,
   ) {}
 
@@ -36,14 +37,16 @@ export class OrdersController {
    * known yet.
    */
   @Post()
+  @Priority('order')
+  @DeclareRoute({ contexts: ['account', 'inventory', 'orders'], countsAsOrder: true })
   async place(
     @Body({ schema: newOrderSchema }) body: z.infer<typeof newOrderSchema>,
     @CurrentUser() user: Principal,
     @Req() http: FastifyRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const deadlineAtMs = Date.now() + this.config.order.deadlineMs;
-    const { defaultProtocol, allowsUnsafeProtocols } = this.config.transactions;
+    const deadlineAtMs = Date.now() + this.config.deadlineMs;
+    const { defaultProtocol, allowsUnsafeProtocols } = this.config;
     const request = {
       accountId: user.accountId,
       // Read the header here, so that an invalid body is reported before a missing Idempotency-Key header. The decorator

@@ -77,7 +77,8 @@ function judgeForeignImport(file: string, specifier: string): string | undefined
 
 function judgeServiceImport(file: string, target: string): string | undefined {
   if (/^(packages|generated)\//.test(target)) return undefined;
-  const composesProcess = /^(services\/(monolith\/.*|[^/]+\/main)|examples\/.+\/main)\.ts$/.test(file);
+  const composesProcess =
+    /^(services\/(monolith\/.*|[^/]+\/(main|app\.module))|examples\/.+\/(main|app\.module))\.ts$/.test(file);
   if (!composesProcess || !target.startsWith('services/'))
     return `a service may not import ${packageOf(target)}`;
   return target.endsWith('.module.js') ? undefined : "a process may import other services' *.module.js only";

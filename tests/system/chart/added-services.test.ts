@@ -12,7 +12,7 @@ import { declarationsOf } from '#launcher/plan/values/declared-services.js';
 import type { Mapping } from '#launcher/plan/values/mapping.js';
 import { renderFrontDoor } from '#nginx/front-door.js';
 import { arrange } from '#rendering/architecture/parts.js';
-import { callersOf } from '#service-kit/auth/callers.js';
+import { callersOf } from '#contract/permissions.js';
 import { workloadsOf } from './pods.js';
 import { objectsOf, template } from './render.js';
 import { chartFolder, root } from './tools.js';

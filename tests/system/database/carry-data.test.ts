@@ -13,7 +13,7 @@ import { findChangedColumns, findOwnObjects } from '#database/evolve/schema-obje
 import { removeSmokeTestOrders, smokeTestAccounts } from '#database/evolve/smoke-test-orders.js';
 import { bypassWriteBlock } from '#database/evolve/write-block.js';
 import { carryData } from '#services/monolith/carry-data.module.js';
-import { monolithService } from '#services/monolith/monolith.module.js';
+import { monolithMigrations } from '#services/monolith/monolith.module.js';
 import { newOrderId, shardOfAccount } from '#services/order/domain/order-shards.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { newPostgresForTest, silent } from '../integration/postgres-for-test.js';
@@ -73,7 +73,7 @@ it('knows the migrations that the services apply', () => {
   const known = Object.entries(migrationFolders).flatMap(([schema, folders]) =>
     folders.map((one) => [schema, one]),
   );
-  expect(known).toEqual(monolithService.migrations.map(({ schema, directory }) => [schema, directory]));
+  expect(known).toEqual(monolithMigrations.map(({ schema, directory }) => [schema, directory]));
 });
 
 const product = (sku: string) =>

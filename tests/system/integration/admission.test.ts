@@ -33,11 +33,13 @@ describe('admission of requests', () => {
       bodies += 1;
       next();
     });
-    fastify.post('/api/orders', ({ ticket }) =>
+    fastify.post('/api/orders', { config: { priority: 'order' } }, ({ ticket }) =>
       admission.order(ticket, () => released.then(() => ({ placed: true }))),
     );
     fastify.get('/api/orders', () => released.then(() => ({ items: [] })));
-    fastify.get('/api/products/:sku', ({ ticket }) => ({ lateness: ticket.lateness }));
+    fastify.get('/api/products/:sku', { config: { mayBeStale: true } }, ({ ticket }) => ({
+      lateness: ticket.lateness,
+    }));
     fastify.get('/healthz', () => ({ status: 'ok' }));
     url = await fastify.listen({ host: '127.0.0.1', port: 0 });
   });

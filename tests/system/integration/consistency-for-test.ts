@@ -6,22 +6,17 @@ import {
   type QuoteReply,
   type QuoteRequest,
 } from '#generated/tristate/inventory/v1/inventory.js';
-import { findFreePorts } from '#launcher/system/ports.js';
-import { hashOfKey } from '#service-kit/auth/callers.js';
+import { Tokens } from '#service-kit/auth/tokens.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { TransportConfig } from '#service-kit/config/transport-config.js';
 import type { DatabaseConfig } from '#database/config.js';
 import { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
-import { createHttpApp } from '#service-kit/http/http-app.js';
+import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Database, type Statement } from '#database/postgres/database.js';
-import {
-  createProcessParts,
-  processPartsModule,
-  type ProcessParts,
-} from '#service-kit/process/process-parts.js';
+import { ProcessLife } from '#service-kit/process/process-life.js';
+import { createServiceForTest } from './service-for-test.js';
 
-const key = 'k'.repeat(64);
 const answerDeadlineMs = 30_000;
 
 const read: Statement<{ value: number }> = { name: 'number-read', text: 'SELECT value FROM numbers' };
@@ -33,7 +28,7 @@ class NumberController {
     @Inject(Database) private readonly database: Database,
     @Inject(ConsistentReader) private readonly reader: ConsistentReader,
     @Inject(ServiceClients) private readonly clients: ServiceClients,
-    @Inject(ProcessConfig) private readonly config: ProcessConfig,
+    @Inject(TransportConfig) private readonly config: TransportConfig,
   ) {}
 
   @Get('shared')
@@ -49,7 +44,7 @@ class NumberController {
   /** Calls another service, which reads for this request. */
   @Get('remote')
   async remote(): Promise<object> {
-    const callee = { address: `127.0.0.1:${this.config.grpc?.port}` };
+    const callee = { address: `127.0.0.1:${this.config.callAddress?.port}` };
     const request = { skus: [] };
     const result = await this.clients.ask(callee, InventoryService.quote, request, Date.now() + 20_000);
     return { value: result.outcome === 'success' ? result.reply.prices[0]?.priceMinor : result.outcome };
@@ -74,34 +69,32 @@ export interface NumberAnswer {
 /** Service with a single number, and with all parts of a shop process between a request and the database. */
 export class NumberService {
   private constructor(
-    readonly parts: ProcessParts,
-    private readonly app: NestFastifyApplication,
+    readonly app: NestFastifyApplication,
     private readonly url: string,
   ) {}
 
   static async start(database: DatabaseConfig): Promise<NumberService> {
-    const [grpcPort = 0] = await findFreePorts(1);
-    const parts = createProcessParts(configOf(database, grpcPort));
-    await parts.database?.start();
     @Module({ controllers: [NumberController] })
     class NumberModule {}
-    const root = { module: class {}, imports: [processPartsModule(parts), NumberModule] };
-    const app = await createHttpApp(root, parts);
-    await app.init();
-    parts.serviceServer?.add(InventoryService, {
+    const variables = {
+      TRISTATE_CONSISTENCY_WINDOW_MS: '60000',
+      TRISTATE_SERVICES: '{"inventory":{"routes":["/api"],"participant":false}}',
+    };
+    const app = await createServiceForTest(database, [NumberModule], variables);
+    await app.get(Database).start();
+    app.get(ServiceServer).add(InventoryService, {
       quote: unary<QuoteRequest, QuoteReply>(async () => {
-        const [row] = (await parts.reader?.run(read, [])) ?? [];
+        const [row] = await app.get(ConsistentReader).run(read, []);
         return { prices: [{ sku: 'NUMBER', priceMinor: row?.value ?? -1 }] };
       }),
     });
-    await parts.serviceServer?.listen({ host: '127.0.0.1', port: grpcPort });
-    await app.listen(0, '127.0.0.1');
-    return new NumberService(parts, app, await app.getUrl());
+    await app.get(ProcessLife).listen(app);
+    return new NumberService(app, await app.getUrl());
   }
 
   async createTable(): Promise<void> {
     const statements = ['CREATE TABLE numbers (value int NOT NULL)', 'INSERT INTO numbers VALUES (0)'];
-    for (const text of statements) await this.parts.database?.command('test', text);
+    for (const text of statements) await this.app.get(Database).command('test', text);
   }
 
   async get(
@@ -123,10 +116,9 @@ export class NumberService {
   }
 
   async stop(): Promise<void> {
-    this.parts.serviceClients.close();
-    await this.parts.serviceServer?.close();
+    this.app.get(ServiceClients).close();
+    await this.app.get(ServiceServer).close();
     await this.app.close();
-    await this.parts.database?.close();
   }
 
   private async call(
@@ -165,47 +157,8 @@ export class NumberService {
   }
 
   private bearerOf(account: string): string {
-    return this.parts.userTokens.issue({ accountId: account, owner: 'alice' });
+    return this.app.get(Tokens).issue({ accountId: account, owner: 'alice' });
   }
 }
 
 export const newAccountId = (): string => randomUUID();
-
-export function configOf(database: DatabaseConfig, grpcPort: number): ProcessConfig {
-  return {
-    service: 'inventory',
-    name: 'inventory-1',
-    store: undefined,
-    stage: 10,
-    http: { host: '127.0.0.1', port: 0 },
-    transport: 'grpc',
-    grpc: { host: '127.0.0.1', port: grpcPort },
-    rpc: undefined,
-    database,
-    consistency: { level: 'read-your-writes', readYourWrites: 'token', windowMs: 60_000, waitMs: 100 },
-    overload: { enabled: false, ordersInFlight: 64, readsInFlight: 512 },
-    balancing: { frontDoor: 'round-robin', grpc: 'round-robin', adaptive: false, eject: false },
-    advertisedHost: '127.0.0.1',
-    heartbeat: { intervalMs: 200, detector: 'phi-accrual', keepShare: 0.5, slowStartMs: 3_000 },
-    version: 'test',
-    databaseFailover: undefined,
-    contexts: undefined,
-    redis: undefined,
-    peers: new Map(),
-    order: { deadlineMs: 2_000 },
-    transactions: { defaultProtocol: 'saga', maxOpen: 64 },
-    topology: undefined,
-    consoleUrl: undefined,
-    tracing: undefined,
-    // The service calls itself like order would call it.
-    secrets: {
-      tokenKey: key,
-      serviceKey: key,
-      callers: { order: hashOfKey(key) },
-      sessionKey: key,
-      adminTokenHash: hashOfKey(key),
-    },
-    passwordCost: 'low',
-    logLevel: 'silent',
-  };
-}

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Metrics } from 'tristate-shop/service';
 import { waitUntil } from '../e2e/wait-until.js';
 import { ClusterForTest } from './cluster-for-test.js';
 import { newAccountId, NumberService, type NumberAnswer } from './consistency-for-test.js';
@@ -197,7 +198,7 @@ describe('a consistency level', () => {
       status: 403,
       code: 'session-foreign',
     });
-    const counted = await service.parts.metrics.problems.get();
+    const counted = await service.app.get(Metrics).problems.get();
     const codes = counted.values.map(({ labels }) => labels.code);
     expect(codes).toEqual(
       expect.arrayContaining(['unknown-consistency', 'session-invalid', 'session-foreign']),

@@ -59,6 +59,15 @@ export class PostgresForTest {
     return this.config(database, database);
   }
 
+  /** Returns the URL of a new database whose owner may create further databases. */
+  async createOwner(name: string): Promise<string> {
+    const { connectionString } = await this.create(name);
+    await this.asSuperuser((client) =>
+      client.query(`ALTER ROLE "${new URL(connectionString).username}" CREATEDB`),
+    );
+    return connectionString;
+  }
+
   /** Creates a database with the tables of these services only, and connects to it. */
   async open(name: string, schemas: readonly Schema[], metrics = newMetricsForTest()): Promise<Database> {
     const copy = uniqueName(name);

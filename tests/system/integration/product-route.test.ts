@@ -1,28 +1,22 @@
 /** People copy the inventory service. What they add to its route must also see the requests that the cache answers. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { createHttpApp } from '#service-kit/http/http-app.js';
-import { createProcessParts, processPartsModule } from '#service-kit/process/process-parts.js';
+import { ParticipantModule } from 'tristate-shop/participant';
+import { Metrics } from 'tristate-shop/service';
 import { InventoryModule } from '#services/inventory/inventory.module.js';
-import { participation } from '#transactions/participation.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { configOf } from './consistency-for-test.js';
+import { createServiceForTest } from './service-for-test.js';
 import { migrateParticipant, newPostgresForTest } from './postgres-for-test.js';
 import { newRedisForTest } from './redis-for-test.js';
 
 const seen = { guard: 0, interceptor: 0 };
-let redis, parts, app;
+let redis, app;
 
 beforeAll(async () => {
   redis = await newRedisForTest();
   const database = await newPostgresForTest().create('product_route');
   await migrateParticipant(database, 'inventory', 'services/inventory/adapters/migrations');
-  const own = { transport: 'in-process', redis: { url: redis.url }, catalogueProducts: 0 };
-  const config = Object.assign(configOf(database, 0), own);
-  parts = createProcessParts(config);
-  await parts.database.start();
-  const { providers } = await participation(parts);
-  const imports = [processPartsModule(parts, providers), InventoryModule.register(config)];
-  app = await createHttpApp({ module: class {}, imports }, parts);
+  const imports = [ParticipantModule.forRoot(), InventoryModule];
+  app = await createServiceForTest(database, imports, { TRISTATE_REDIS_URL: redis.url });
   app.useGlobalGuards({
     canActivate(context) {
       seen.guard += 1;
@@ -40,7 +34,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await app?.close();
-  await parts?.database.close();
   await redis?.remove();
 });
 
@@ -53,7 +46,8 @@ it('a guard and an interceptor see every read of a product, also from the cache'
     statuses.push(`${member} ${response.status}`);
   };
   const hits = async () =>
-    (await parts.metrics.cacheReads.get()).values.find(({ labels }) => labels.result === 'hit')?.value ?? 0;
+    (await app.get(Metrics).cacheReads.get()).values.find(({ labels }) => labels.result === 'hit')?.value ??
+    0;
   await waitUntil('20 hits of the cache', 30_000, async () => {
     await read('yes');
     await read('no');

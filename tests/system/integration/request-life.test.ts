@@ -22,12 +22,12 @@ async function send(text: string) {
   const admission = new Admission({ config, orderDeadlineMs: 2_000, settings: { sheds: true }, metrics });
   const sessions = { begin: () => undefined };
   const gate = new Gate(() => metrics.traffic.inFlight);
-  const parts = { config: { name: 'test', secrets: {} }, metrics, admission, sessions, gate };
   const fastify = Fastify({ forceCloseConnections: true });
   servers.push(fastify);
-  new RequestLife(parts, undefined).install(fastify);
+  new RequestLife({ name: 'test' }, undefined, gate, {}, sessions, metrics, admission).install(fastify);
   const answers = [];
-  fastify.all('/api/orders', (_request, reply) => void answers.push((body = {}) => void reply.send(body)));
+  const keep = (_request, reply) => void answers.push((body = {}) => void reply.send(body));
+  fastify.get('/api/orders', keep).post('/api/orders', { config: { priority: 'order' } }, keep);
   await fastify.listen({ host: '127.0.0.1', port: 0 });
   const client = connect((fastify.server.address() as AddressInfo).port, '127.0.0.1').on(
     'error',

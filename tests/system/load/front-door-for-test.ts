@@ -9,7 +9,7 @@ import { findServer } from '#launcher/system/find-server.js';
 import { errorLogArguments, hasKeepAliveMinimum, inheritedMaxOpenFiles } from '#launcher/servers/nginx.js';
 import { findFreePorts } from '#launcher/system/ports.js';
 import { listProcesses } from '#launcher/system/process-table.js';
-import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import type { OverloadConfig } from '#service-kit/config/admission-config.js';
 import { renderFrontDoor } from '#nginx/front-door.js';
 import { PressureFiles } from '#nginx/pressure-files.js';
 import type { UpstreamServer } from '#nginx/upstream.js';

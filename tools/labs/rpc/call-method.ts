@@ -5,7 +5,7 @@ import type { Topology } from '#contract/control/schemas.js';
 import { serviceNames } from '#contract/service-names.js';
 import { findName } from '#input/names.js';
 import type { StateFolder } from '#launcher/state/state-folder.js';
-import { callersOf } from '#service-kit/auth/callers.js';
+import { callersOf } from '#contract/permissions.js';
 import { KnownCallees } from '#service-kit/balancing/known-callees.js';
 import type { CallResult, ServiceClients } from '#service-kit/calls/service-clients.js';
 import { GrpcClients } from '#service-kit/grpc/grpc-client.js';

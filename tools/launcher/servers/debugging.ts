@@ -20,7 +20,7 @@ export function programArguments(bundle: string): string[] {
       readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
     )
     .find((file) => basename(file) === 'main.js' && fileOfProgram(dirname(file)) === bundle);
-  // Modules load faster without the optimizer. `runProcess` enables the optimizer when it is ready.
+  // Modules load faster without the optimizer. `serve` enables the optimizer when it is ready.
   return main === undefined ? [bundle] : ['--enable-source-maps', '--no-opt', main];
 }
 

@@ -8,7 +8,8 @@ import {
 } from '#contract/account/transfer-schemas.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Principal } from '#service-kit/auth/tokens.js';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { DeclareRoute, Priority } from 'tristate-shop/service';
+import { TransactionsConfig } from '#service-kit/config/transactions-config.js';
 import { CurrentUser } from '#service-kit/http/principal.js';
 import { UserGuard } from '#service-kit/http/user-guard.js';
 import { validationProblem } from '#service-kit/http/validation.js';
@@ -31,19 +32,20 @@ export class TransfersController {
   constructor(
     private readonly sendTransfer: SendTransfer,
     private readonly transfers: PostgresTransfers,
-    private readonly config: ProcessConfig,
+    private readonly config: TransactionsConfig,
     private readonly admission: Admission,
   ) {}
 
   @Post()
+  @Priority('order')
+  @DeclareRoute({ contexts: ['account'] })
   async send(
     @Body({ schema: newTransferSchema }) body: z.infer<typeof newTransferSchema>,
     @IdempotencyKey() idempotencyKey: string,
     @CurrentUser() user: Principal,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const { deadlineMs } = this.config.order;
-    const { defaultProtocol, allowsUnsafeProtocols } = this.config.transactions;
+    const { deadlineMs, defaultProtocol, allowsUnsafeProtocols } = this.config;
     const { protocol, isRetryOnly } = chooseProtocol(body.protocol, defaultProtocol, allowsUnsafeProtocols);
     const request = {
       fromAccountId: user.accountId,

@@ -6,7 +6,18 @@ import { transform } from 'esbuild';
 import type { FastifyRequest } from 'fastify';
 import { NEVER, type Observable } from 'rxjs';
 import { Problem } from '#contract/errors/problem.js';
-import { runProcess } from '#service-kit/process/run-process.js';
+import { NestFactory } from '@nestjs/core';
+import {
+  AdmissionModule,
+  AuthModule,
+  FaultsModule,
+  HeartbeatsModule,
+  serve,
+  ServiceAdapter,
+  ServiceModule,
+  startOptions,
+  TransportModule,
+} from 'tristate-shop/service';
 
 @Controller('api/cats')
 class CatsController {
@@ -36,7 +47,17 @@ class CatsController {
   }
 }
 
-@Module({ controllers: [CatsController] })
+@Module({
+  imports: [
+    ServiceModule.forRoot({ name: 'cats' }),
+    AuthModule.forRoot(),
+    AdmissionModule.forRoot(),
+    TransportModule.forRoot(),
+    HeartbeatsModule.forRoot(),
+    FaultsModule.forRoot(),
+  ],
+  controllers: [CatsController],
+})
 class CatsModule {}
 
-await runProcess({ name: 'cats', migrations: [], modules: () => [CatsModule] });
+await serve(await NestFactory.create(CatsModule, new ServiceAdapter(), startOptions()));

@@ -30,7 +30,7 @@ import { Exclude, Type } from 'class-transformer';
 import { IsInt, IsString, ValidateNested } from 'class-validator';
 import { map, NEVER, throwError, timeout } from 'rxjs';
 import { z } from 'zod';
-import { ProcessConfig } from '#service-kit/config/process-config.js';
+import { InstanceConfig } from 'tristate-shop/service';
 
 class Collar {
   @IsInt() size: number;
@@ -79,7 +79,7 @@ class TimeoutInterceptor {
 
 @Injectable()
 class NameMiddleware {
-  constructor(private readonly config: ProcessConfig) {}
+  constructor(private readonly config: InstanceConfig) {}
 
   use(request, response, next) {
     if (request.query.refuse !== undefined) throw new HttpException('Slow down', 429);

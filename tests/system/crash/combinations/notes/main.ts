@@ -5,7 +5,19 @@
 import { Body, Controller, Inject, Module, Post } from '@nestjs/common';
 import { z } from 'zod';
 import { Database } from '#database/postgres/database.js';
-import { runProcess } from '#service-kit/process/run-process.js';
+import { NestFactory } from '@nestjs/core';
+import {
+  AdmissionModule,
+  AuthModule,
+  DatabaseModule,
+  FaultsModule,
+  HeartbeatsModule,
+  serve,
+  ServiceAdapter,
+  ServiceModule,
+  startOptions,
+  TransportModule,
+} from 'tristate-shop/service';
 
 const insert = { name: 'note-insert', text: 'INSERT INTO notes.notes VALUES ($1) ON CONFLICT DO NOTHING' };
 
@@ -20,11 +32,20 @@ class NotesController {
   }
 }
 
-@Module({ controllers: [NotesController] })
+@Module({
+  imports: [
+    ServiceModule.forRoot({ name: 'notes' }),
+    DatabaseModule.forRoot({
+      migrations: [{ schema: 'notes', directory: 'tests/system/crash/combinations/notes/migrations' }],
+    }),
+    AuthModule.forRoot(),
+    AdmissionModule.forRoot(),
+    TransportModule.forRoot(),
+    HeartbeatsModule.forRoot(),
+    FaultsModule.forRoot(),
+  ],
+  controllers: [NotesController],
+})
 class NotesModule {}
 
-await runProcess({
-  name: 'notes',
-  migrations: [{ schema: 'notes', directory: 'tests/system/crash/combinations/notes/migrations' }],
-  modules: () => [NotesModule],
-});
+await serve(await NestFactory.create(NotesModule, new ServiceAdapter(), startOptions()));

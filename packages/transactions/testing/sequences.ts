@@ -1,4 +1,4 @@
-import type { ParticipantPhase } from '#transactions/participant/branch-message.js';
+import type { ParticipantPhase } from '../participant/branch-message.js';
 
 /** One message, or two that reach different instances at once. */
 export type Step = readonly ParticipantPhase[];

@@ -1,10 +1,17 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { readProcessConfig } from './process-config.js';
+import { readDatabaseConfig } from './database-config.js';
+import { readInstanceConfig } from './instance-config.js';
+import { readSecrets } from './read-secrets.js';
+import { readTransportConfig } from './transport-config.js';
 import { newTempFolder } from '../../../tests/support/run/temp-folder.js';
 
-describe('the configuration of a process', () => {
+const readInstance = (environment) => readInstanceConfig({ name: 'order' }, environment);
+const readTransport = (environment) => readTransportConfig({}, environment);
+const readDatabases = (environment) => readDatabaseConfig({}, environment);
+
+describe('the configuration of a module', () => {
   const folder = newTempFolder();
   let complete: Record<string, string>;
   const secrets = ['token-key', 'service-key', 'admin-token'];
@@ -21,38 +28,37 @@ describe('the configuration of a process', () => {
       TRISTATE_CALL_ADDRESS: '127.0.0.1:5000',
       TRISTATE_DATABASE_URL: 'postgres://orders@127.0.0.1:5432/orders',
       TRISTATE_DATABASE_PASSWORD_FILE: join(folder, 'password'),
-      TRISTATE_REDIS_URL: 'redis://127.0.0.1:6379',
-      TRISTATE_SECRETS_DIR: folder,
       TRISTATE_PEERS: 'inventory=127.0.0.1:5001,127.0.0.1:5002;coordinator=127.0.0.1:5003',
-      TRISTATE_ORDER_PROTOCOL: '2pc',
-      TRISTATE_TOPOLOGY: '{"stage":10,"url":"http://localhost:8080","processes":[]}',
     };
   });
 
   it('is parsed, with defaults for optional keys', () => {
-    const config = readProcessConfig('order', complete);
-    expect(config).toMatchObject({
-      service: 'order',
-      name: 'order-1',
-      stage: 10,
-      http: { host: '127.0.0.1', port: 3000 },
-      grpc: { host: '127.0.0.1', port: 5000 },
-      redis: { url: 'redis://127.0.0.1:6379' },
-      order: { deadlineMs: 2000, batching: true },
-      transactions: { defaultProtocol: '2pc', allowsUnsafeProtocols: false, maxOpen: 4096 },
-      topology: { stage: 10, processes: [] },
-      logLevel: 'info',
-    });
-    expect([...config.peers]).toEqual([
+    const http = { host: '127.0.0.1', port: 3000 };
+    expect(readInstance(complete)).toMatchObject({ name: 'order-1', stage: 10, http, logLevel: 'info' });
+    const { peers, ...rest } = readTransport(complete);
+    expect(rest).toMatchObject({ transport: 'grpc', callAddress: { host: '127.0.0.1', port: 5000 } });
+    expect([...peers]).toEqual([
       ['inventory', ['127.0.0.1:5001', '127.0.0.1:5002']],
       ['coordinator', ['127.0.0.1:5003']],
     ]);
-    expect(Object.isFrozen(config)).toBe(true);
+  });
+
+  it('takes an option before its variable', () => {
+    expect(readTransportConfig({ transport: 'in-process' }, complete).transport).toBe('in-process');
+    const url = 'postgres://me:secret@own:5432/mine';
+    expect(readDatabaseConfig({ url }, complete).database).toMatchObject({
+      connectionString: url,
+      members: [],
+    });
+  });
+
+  it('says how to start a service that runs without a shop', () => {
+    expect(() => readInstance({})).toThrow('start it with `npx tristate up --values FILE`');
   });
 
   it('contains secrets from files, and the file of the password', () => {
-    const { secrets: read, database } = readProcessConfig('order', complete);
-    expect(read.tokenKey).toBe(`token-key-${'x'.repeat(64)}`);
+    const { database } = readDatabases(complete);
+    expect(readSecrets(folder, 'order').tokenKey).toBe(`token-key-${'x'.repeat(64)}`);
     const url = new URL(database?.connectionString ?? '');
     expect(url.searchParams.get('password-file')).toBe(join(folder, 'password'));
     expect(url.username).toBe('orders');
@@ -63,7 +69,7 @@ describe('the configuration of a process', () => {
       writeFileSync(join(folder, `${name}.password`), `secret of ${name}\n`);
     const addressOf = (name: string): string =>
       `postgres://${name}@127.0.0.1:5432/${name}?password-file=${join(folder, name)}.password`;
-    const { database, contexts } = readProcessConfig('order', {
+    const { database, contexts } = readDatabases({
       ...complete,
       TRISTATE_DATABASE_URL: 'postgres://{database}@127.0.0.1:5432/{database}',
       TRISTATE_DATABASE_PASSWORD_FILE: join(folder, '{database}.password'),
@@ -82,7 +88,7 @@ describe('the configuration of a process', () => {
 
   describe('with a cluster for each database', () => {
     const read = (servers: object, more = {}) =>
-      readProcessConfig('order', {
+      readDatabases({
         ...complete,
         TRISTATE_DATABASE_URL: 'postgres://{database}@common:5432/{database}',
         TRISTATE_DATABASE_READ_ADDRESS: 'common:5433',
@@ -120,49 +126,35 @@ describe('the configuration of a process', () => {
     });
   });
 
-  it('is rejected with the names of all invalid keys', () => {
-    const bad = {
-      TRISTATE_NAME: 'Order 1',
-      TRISTATE_STAGE: '11',
-      TRISTATE_HTTP_ADDRESS: 'localhost',
-      TRISTATE_CALL_ADDRESS: '127.0.0.1:70000',
-      TRISTATE_DATABASE_URL: 'mysql://x@127.0.0.1/x',
-      TRISTATE_DATABASE_POOL_SIZE: '1',
-      TRISTATE_DATABASE_CONTEXTS: 'orders=',
-      TRISTATE_REDIS_URL: 'http://127.0.0.1',
-      TRISTATE_PEERS: 'shop=127.0.0.1:1',
-      TRISTATE_ORDER_PROTOCOL: '4pc',
-      TRISTATE_ORDER_DEADLINE_MS: 'soon',
-      TRISTATE_ORDER_MAX_IN_FLIGHT: '0',
-      TRISTATE_TOPOLOGY: '{',
-      TRISTATE_LOG_LEVEL: 'loud',
-    };
-    let message = '';
-    try {
-      readProcessConfig('order', { ...complete, ...bad });
-    } catch (error) {
-      message = error instanceof Error ? error.message : '';
-    }
-    const named = Object.keys(bad).filter((key) => message.includes(`${key}:`));
-    expect(named).toEqual(Object.keys(bad));
+  it.each([
+    [readInstance, { NAME: 'Order 1', STAGE: '11', HTTP_ADDRESS: 'localhost', LOG_LEVEL: 'loud' }],
+    [readTransport, { CALL_ADDRESS: '127.0.0.1:70000', TRANSPORT: 'smoke' }],
+    [readTransport, { PEERS: 'shop=127.0.0.1:1' }],
+    [
+      readDatabases,
+      { DATABASE_URL: 'mysql://x@127.0.0.1/x', DATABASE_POOL_SIZE: '1', DATABASE_CONTEXTS: 'orders=' },
+    ],
+  ])('is rejected by %p with the names of all invalid keys of %j', (read, values) => {
+    const bad = Object.fromEntries(
+      Object.entries(values).map(([name, value]) => [`TRISTATE_${name}`, value]),
+    );
+    for (const key of Object.keys(bad)) expect(() => read({ ...complete, ...bad })).toThrow(`${key}:`);
   });
 
-  it.each(['TRISTATE_NAME', 'TRISTATE_STAGE', 'TRISTATE_HTTP_ADDRESS', 'TRISTATE_SECRETS_DIR'])(
+  it.each(['TRISTATE_NAME', 'TRISTATE_STAGE', 'TRISTATE_HTTP_ADDRESS'])(
     'is rejected with the name of the missing key %s',
     (key) => {
-      expect(() => readProcessConfig('order', { ...complete, [key]: undefined })).toThrow(key);
+      expect(() => readInstance({ ...complete, [key]: undefined })).toThrow(key);
     },
   );
 
   it('is rejected if it belongs to another service', () => {
-    expect(() => readProcessConfig('account', complete)).toThrow('this is the account process');
+    expect(() => readInstanceConfig({ name: 'account' }, complete)).toThrow('this is the account process');
   });
 
   it('is rejected if a database has no password file', () => {
     const environment = { ...complete, TRISTATE_DATABASE_PASSWORD_FILE: undefined };
-    expect(() => readProcessConfig('order', environment)).toThrow(
-      'TRISTATE_DATABASE_PASSWORD_FILE is missing',
-    );
+    expect(() => readDatabases(environment)).toThrow('TRISTATE_DATABASE_PASSWORD_FILE is missing');
   });
 
   it.each([
@@ -170,24 +162,24 @@ describe('the configuration of a process', () => {
     ['sslmode=verify-full&sslrootcert=/no/such/file', '/no/such/file'],
   ])('is rejected if the database cannot be reached with %s', (parameters, complaint) => {
     const url = `postgres://orders@127.0.0.1:5432/orders?${parameters}`;
-    expect(() => readProcessConfig('order', { ...complete, TRISTATE_DATABASE_URL: url })).toThrow(complaint);
+    expect(() => readDatabases({ ...complete, TRISTATE_DATABASE_URL: url })).toThrow(complaint);
   });
 
   it.each(['{', '{"coordinator":"secret"}', '{"no body":"' + 'a'.repeat(64) + '"}'])(
     'is rejected if the callers have no valid hashes of their keys: %s',
     (content) => {
-      expect(readProcessConfig('order', complete).secrets.callers).toEqual({ coordinator: 'a'.repeat(64) });
+      expect(readSecrets(folder, 'order').callers).toEqual({ coordinator: 'a'.repeat(64) });
       writeFileSync(join(folder, 'callers.json'), content);
-      expect(() => readProcessConfig('order', complete)).toThrow('SHA-256 of its key');
+      expect(() => readSecrets(folder, 'order')).toThrow('SHA-256 of its key');
       rmSync(join(folder, 'callers.json'));
-      expect(() => readProcessConfig('order', complete)).toThrow('it says who may call');
+      expect(() => readSecrets(folder, 'order')).toThrow('it says who may call');
     },
   );
 
   it.each(secrets)('is rejected if the %s is missing or too short', (name) => {
     writeFileSync(join(folder, name), 'changeme');
-    expect(() => readProcessConfig('order', complete)).toThrow(`${name} is shorter than 32 characters`);
+    expect(() => readSecrets(folder, 'order')).toThrow(`${name} is shorter than 32 characters`);
     rmSync(join(folder, name));
-    expect(() => readProcessConfig('order', complete)).toThrow(`${name} cannot be read`);
+    expect(() => readSecrets(folder, 'order')).toThrow(`${name} cannot be read`);
   });
 });

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Session } from '#database/postgres/sql.js';
-import type { BranchDatabase } from '#transactions/participant/branch-database.js';
+import type { BranchDatabase } from '../participant/branch-database.js';
 
 const waitingForLock = {
   name: 'check-waiting',

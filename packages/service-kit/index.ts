@@ -1,0 +1,26 @@
+// The entry point `tristate-shop/service`: the modules of a service that runs in the shop.
+export { Problem } from '#contract/errors/problem.js';
+export { ConsistentReader } from '#database/consistency/consistent-reader.js';
+export { Database } from '#database/postgres/database.js';
+export type { Sql, Statement } from '#database/postgres/sql.js';
+export type { Principal } from './auth/tokens.js';
+export type { AdmissionOptions } from './config/admission-config.js';
+export type { HeartbeatsOptions } from './config/heartbeats-config.js';
+export { InstanceConfig, type ServiceOptions } from './config/instance-config.js';
+export type { AuthOptions } from './config/read-secrets.js';
+export type { TransportOptions } from './config/transport-config.js';
+export { Health } from './health/health.js';
+export { AdminGuard } from './http/admin-guard.js';
+export { CurrentUser } from './http/principal.js';
+export { DeclareRoute, Priority } from './http/route-declaration.js';
+export { ServiceAdapter } from './http/service-adapter.js';
+export { UserGuard } from './http/user-guard.js';
+export { Metrics } from './metrics/metrics.js';
+export { AdmissionModule } from './modules/admission.module.js';
+export { AuthModule } from './modules/auth.module.js';
+export { DatabaseModule, type DatabaseOptions } from './modules/database.module.js';
+export { FaultsModule } from './modules/faults.module.js';
+export { HeartbeatsModule } from './modules/heartbeats.module.js';
+export { ServiceModule } from './modules/service.module.js';
+export { TransportModule } from './modules/transport.module.js';
+export { serve, startOptions } from './process/serve.js';

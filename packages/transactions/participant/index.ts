@@ -1,1 +1,0 @@
-export { defineHandler } from './define-handler.js';

@@ -1,1 +1,0 @@
-export { participation } from './participation.js';

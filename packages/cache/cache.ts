@@ -42,7 +42,7 @@ type ReadResult =
   | 'bypassed'
   | 'degraded';
 
-/** The methods that a service needs of a cache. `CachePerDatabase` has them too. */
+/** The methods that a service needs of a cache. `CacheService` has them too. */
 export type CacheAccess<Value> = Pick<Cache<Value>, 'read' | 'peek' | 'announce' | 'invalidate' | 'evict'>;
 
 /** After this many shared loads without a sufficient value, a read loads by itself. */

@@ -1,1 +1,1 @@
-export { CachePerDatabase } from './cache-per-database.js';
+export { CacheService } from './cache-service.js';

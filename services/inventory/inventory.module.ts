@@ -10,7 +10,7 @@ import {
 } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
 import { BooksController } from '#transactions/audit/books.controller.js';
-import { CachePerDatabase } from '#cache/cache-per-database.js';
+import { CacheService } from '#cache/cache-service.js';
 import { CacheStore } from '#cache/cache-store.js';
 import { PriceSource } from '#contract/inventory/price-source.js';
 import { ProcessConfig, type RedisConfig } from '#service-kit/config/process-config.js';
@@ -64,7 +64,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     private readonly products: PostgresProducts,
     private readonly participant: Participant,
     private readonly audit: Audit,
-    @Optional() private readonly cache?: CachePerDatabase<Product>,
+    @Optional() private readonly cache?: CacheService<Product>,
     @Optional() private readonly cacheStore?: CacheStore,
     @Optional() private readonly serviceServer?: ServiceServer,
   ) {}
@@ -111,12 +111,12 @@ function cacheProviders(redis: RedisConfig, maxReplicaLagMs: number): Provider[]
       useFactory: (metrics, logger) => new CacheStore(redis, metrics, logger),
     }),
     typedFactory({
-      provide: CachePerDatabase,
+      provide: CacheService,
       inject: [ContextDatabases, CacheStore, Metrics, Settings, Logger],
       useFactory: ({ inventory }, store, metrics, settings, logger) => {
         const parts = { store, metrics, logger, protections: () => settings.cache };
         const source = new ProductSource(inventory.reader, inventory.database);
-        return new CachePerDatabase(
+        return new CacheService(
           (identity) => newProductCache(parts, source, maxReplicaLagMs, identity),
           () => source.identity(),
         );

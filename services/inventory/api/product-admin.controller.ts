@@ -1,6 +1,6 @@
 import { Body, Controller, Delete, Get, Optional, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
-import { CachePerDatabase } from '#cache/cache-per-database.js';
+import { CacheService } from '#cache/cache-service.js';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { addProduct } from '../domain/add-product.js';
@@ -14,7 +14,7 @@ import { newProductSchema, skuSchema, type CacheState } from '#contract/inventor
 export class ProductAdminController {
   constructor(
     private readonly products: PostgresProducts,
-    @Optional() private readonly cache?: CachePerDatabase<Product>,
+    @Optional() private readonly cache?: CacheService<Product>,
   ) {}
 
   @Post()

@@ -1,7 +1,7 @@
 import { Controller, Get, Optional, Param, Query, Res } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
-import { CachePerDatabase } from 'tristate-shop/cache';
+import { CacheService } from 'tristate-shop/cache';
 import { productQuerySchema, type productPageSchema } from '#contract/inventory/products.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { Problem } from '#contract/errors/problem.js';
@@ -19,7 +19,7 @@ export class ProductsController {
     private readonly products: PostgresProducts,
     private readonly reader: ConsistentReader,
     private readonly admission: Admission,
-    @Optional() private readonly cache?: CachePerDatabase<Product>,
+    @Optional() private readonly cache?: CacheService<Product>,
   ) {}
 
   @Get()

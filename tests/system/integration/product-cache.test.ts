@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { CachePerDatabase } from 'tristate-shop/cache';
+import { CacheService } from 'tristate-shop/cache';
 import { startPosition } from '#database/postgres/position.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { currentReading } from '#service-kit/logging/correlation.js';
@@ -105,10 +105,10 @@ describe('the cache of products', () => {
         replicated: false,
       } as const;
       const source = new ProductSource(new ConsistentReader(own, config, sql, currentReading), own);
-      let cache: CachePerDatabase<Product> | undefined;
+      let cache: CacheService<Product> | undefined;
       const opened = await newCachingProcess(redis.url, (parts) => {
         const newCache = (identity: string) => newProductCache(parts, source, maxReplicaLagMs, identity);
-        cache = new CachePerDatabase(newCache, () => source.identity());
+        cache = new CacheService(newCache, () => source.identity());
         return newCache('unused');
       });
       shops.push(opened);

@@ -1,11 +1,11 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { startPosition } from '#database/postgres/position.js';
-import { CachePerDatabase } from './cache-per-database.js';
+import { CacheService } from './cache-service.js';
 import type { Cache } from './cache.js';
 
 let nowMs: number;
 let readIdentity: () => Promise<string>;
-let caches: CachePerDatabase<string>;
+let caches: CacheService<string>;
 
 /** Each cache returns the identity of its database as every value. */
 const newCache = (identity: string) =>
@@ -14,7 +14,7 @@ const read = async () => (await caches.read('MUG', { allowed: true, atLeast: sta
 
 beforeEach(async () => {
   [nowMs, readIdentity] = [0, async () => 'first'];
-  caches = new CachePerDatabase(
+  caches = new CacheService(
     newCache,
     () => readIdentity(),
     () => nowMs,

@@ -15,7 +15,7 @@ const maxWaitMs = 250;
  * shop before a restore. The database's identity is a part of each key. If the identity changes, a new and empty cache
  * replaces the current cache, and the old keys expire.
  */
-export class CachePerDatabase<Value> {
+export class CacheService<Value> {
   /** Until the database has responded, a random identity shares nothing with other processes. */
   private identity = randomBytes(8).toString('hex');
   private cache: Cache<Value>;

@@ -1,6 +1,5 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Problem } from '#contract/errors/problem.js';
-import { outsideOfRequests } from '#service-kit/logging/correlation.js';
 import {
   formatEntry,
   newEntry,
@@ -23,6 +22,8 @@ export interface Fetched<Value> extends LoadedValue<Value> {
   readonly loadedAtMs: number;
   /** `waited`: another process has loaded the value. `unknown`: the filter excludes the id. */
   readonly how: 'loaded' | 'waited' | 'unknown' | 'unavailable';
+  /** True if the key may have been invalidated during the load. */
+  readonly hasLostLease?: boolean;
 }
 
 interface FetchRequest {
@@ -34,12 +35,14 @@ interface FetchRequest {
 
 /** Expired values are collected for this time, and then reloaded together. Their readers do not wait. */
 const refreshAfterMs = 200;
-/** Longer than a load. The lease ends earlier with the load. */
+/** The lease ends earlier with the load. It is renewed while other processes wait, so this limits their wait after a crash. */
 const leaseMs = 3_000;
-/** Time to wait for the load of another process. */
-const leaseWaitMs = 250;
+const renewLeaseMs = 1_000;
+const usualLeaseWaitMs = 250;
 const minPauseMs = 5;
 const maxPauseMs = 40;
+/** A reload serves many requests, and must not inherit the deadline or the session of the first. */
+const outsideOfRequests = AsyncLocalStorage.snapshot();
 
 /** Loads values from the database into the cache, one load at a time for each key. */
 export class CacheLoader<Value> {
@@ -57,7 +60,7 @@ export class CacheLoader<Value> {
     private readonly fallback: LocalFallback,
     private readonly knownIds: KnownIds | undefined,
   ) {
-    this.loads = new SourceLoads(parts, options.name, source);
+    this.loads = new SourceLoads(parts, options, source);
   }
 
   /** The load in flight for this key. */
@@ -104,10 +107,20 @@ export class CacheLoader<Value> {
     return latest ? this.loads.latest(id) : this.loads.forCache(id, atLeast);
   }
 
+  /** Asks for the lease until its holder has stored the value, or has failed, crashed or been overtaken by a write. */
   private async attempt(request: FetchRequest): Promise<Fetched<Value>> {
-    const first = await this.lease(request);
-    if (first?.verdict !== 'taken' || !this.parts.protections().singleFlight) return this.use(first, request);
-    return (await this.waitForOther(request)) ?? this.use(await this.lease(request), request);
+    const maxWaitMs = this.parts.protections().singleFlight
+      ? (this.options.leaseWaitMs ?? usualLeaseWaitMs)
+      : 0;
+    let leased = await this.lease(request);
+    for (let waitedMs = 0, pauseMs = minPauseMs; waitedMs < maxWaitMs; waitedMs += pauseMs) {
+      if (leased?.verdict !== 'taken' || this.reader.read(leased, request.atLeast).kind === 'fresh') break;
+      await sleep(pauseMs);
+      pauseMs = Math.min(maxPauseMs, pauseMs * 2);
+      leased = await this.lease(request);
+      this.fallback.saw(leased?.generation);
+    }
+    return this.use(leased, request);
   }
 
   /** Undefined if another process loads the value. */
@@ -149,20 +162,6 @@ export class CacheLoader<Value> {
     return this.loadAndStore({ ...leased, generation: leased.generation ?? (await this.settle()) }, request);
   }
 
-  private async waitForOther({ id, atLeast }: FetchRequest): Promise<Fetched<Value> | undefined> {
-    let pauseMs = minPauseMs;
-    for (let waitedMs = 0; waitedMs < leaseWaitMs; waitedMs += pauseMs) {
-      await sleep(pauseMs);
-      pauseMs = Math.min(maxPauseMs, pauseMs * 2);
-      const held = await this.entries.lookUp(id);
-      if (held === undefined) return undefined;
-      this.fallback.saw(held.generation);
-      const found = this.reader.read(held, atLeast);
-      if (found.kind === 'fresh') return { ...found.entry, value: found.value, how: 'waited' };
-    }
-    return undefined;
-  }
-
   private async loadAlone(request: FetchRequest, how: 'loaded' | 'unavailable'): Promise<Fetched<Value>> {
     const loadedAtMs = this.parts.now();
     const { moment } = this.fallback;
@@ -177,6 +176,7 @@ export class CacheLoader<Value> {
     const loadedAtMs = this.parts.now();
     const { moment } = this.fallback;
     this.fallback.saw(leased.generation);
+    using _renewal = this.renewLease(id, leased.token);
     const { loaded, mayBeStored } = await this.loadToStore(leased, request).catch((error: unknown) => {
       void this.entries.release(id, leased.token);
       throw error;
@@ -187,8 +187,18 @@ export class CacheLoader<Value> {
     }
     const entry = this.entryOf(loaded, loadedAtMs);
     this.fallback.remember(id, entry, moment);
-    await this.put(leased, id, entry);
-    return { ...loaded, loadedAtMs, how: 'loaded' };
+    const outcome = await this.put(leased, id, entry);
+    if (outcome !== undefined) this.parts.metrics?.cacheStores.inc({ cache: this.options.name, outcome });
+    return { ...loaded, loadedAtMs, how: 'loaded', hasLostLease: outcome === 'lease-lost' };
+  }
+
+  private renewLease(id: string, token: string): NodeJS.Timeout | undefined {
+    let renewals = Math.floor((this.options.leaseWaitMs ?? usualLeaseWaitMs) / renewLeaseMs);
+    if (renewals === 0) return undefined;
+    return setInterval(
+      () => renewals-- > 0 && void this.entries.release(id, token, leaseMs),
+      renewLeaseMs,
+    ).unref();
   }
 
   /**
@@ -209,25 +219,23 @@ export class CacheLoader<Value> {
     try {
       return { loaded: await this.load(request, true), mayBeStored: true };
     } catch (error) {
-      if (error instanceof Problem && error.code === 'overloaded') throw error;
+      if (error instanceof Error && 'code' in error && error.code === 'overloaded') throw error;
       const loaded = first ?? (await this.load(request, false));
       return { loaded, mayBeStored: isCurrent(loaded) };
     }
   }
 
-  private async put(leased: Leased, id: string, entry: CacheEntry): Promise<void> {
+  /** @returns the outcome; undefined if the entry is not to be stored */
+  private async put(leased: Leased, id: string, entry: CacheEntry): Promise<string | undefined> {
     const { nullMarker, versions } = this.parts.protections();
     const { token } = leased;
     const kept = entry.kind === 'absent' ? 0 : Math.max(this.options.staleMs, this.options.maxStaleMs);
     const ttlMs = Math.ceil(entry.freshUntilMs - entry.loadedAtMs + kept);
-    if (entry.kind === 'absent' && !nullMarker) return this.entries.release(id, token);
-    if (versions) {
-      const outcome = await this.entries.put({ id, token, entry, ttlMs });
-      return this.countStore(outcome ?? 'unavailable');
-    }
+    if (entry.kind === 'absent' && !nullMarker) return this.entries.release(id, token).then(() => undefined);
+    if (versions) return (await this.entries.put({ id, token, entry, ttlMs })) ?? 'unavailable';
     await this.entries.putBlindly(id, formatEntry(entry), ttlMs);
-    this.countStore('stored');
     if (leased.verdict === 'leased') await this.entries.release(id, token);
+    return 'stored';
   }
 
   private floorsOf({ text, generation }: Leased): { key: PositionKey; generation: PositionKey } {
@@ -258,10 +266,6 @@ export class CacheLoader<Value> {
       .catch(() => undefined)
       .finally(() => (this.settling = undefined));
     return this.settling;
-  }
-
-  private countStore(outcome: string): void {
-    this.parts.metrics.cacheStores.inc({ cache: this.options.name, outcome });
   }
 }
 

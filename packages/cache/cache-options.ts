@@ -1,18 +1,37 @@
-import type { z } from 'zod';
-import type { Logger } from '#service-kit/logging/logger.js';
-import type { Metrics } from '#service-kit/metrics/metrics.js';
-import type { ReadOrigin } from '#database/consistency/consistent-reader.js';
-import type { Position } from '#database/postgres/position.js';
-import type { CacheProtections } from '#contract/control/settings.js';
 import type { CacheStore } from './cache-store.js';
+import type { CacheLogger, CacheMetrics } from './observers.js';
+import type { RedisConfig } from './redis-client.js';
+
+/** A position in the log of a database. Each failover begins a new epoch. */
+export interface Position {
+  readonly epoch: number;
+  readonly lsn: bigint;
+}
+
+/** The only position of a source without a log. */
+export const startPosition: Position = { epoch: 0, lsn: 0n };
+
+/** docs/how-it-works/cache.md explains each protection. */
+export const allProtections = {
+  nullMarker: true,
+  filter: true,
+  singleFlight: true,
+  staleWhileRevalidate: true,
+  jitter: true,
+  boundedLoads: true,
+  versions: true,
+  localCopies: true,
+};
+
+export type CacheProtections = Readonly<typeof allProtections>;
 
 export interface CacheOptions<Value> {
   /** Prefix of the keys, and the cache's name in the metrics. */
   readonly name: string;
   /** Identifies the source's database. It is a part of the keys, because the values and positions of databases differ. */
   readonly cluster?: string | undefined;
-  /** A cached value that does not match is deleted, never served. */
-  readonly schema: z.ZodType<Value>;
+  /** A schema of zod, for example. A cached value that does not match is deleted, never served. */
+  readonly schema?: { safeParse(value: unknown): { readonly data?: Value | undefined } } | undefined;
   /** Average time for which a value is fresh. */
   readonly ttlMs: number;
   /** Average time for which the absence of a value is cached. */
@@ -25,6 +44,10 @@ export interface CacheOptions<Value> {
   readonly maxStaleMs: number;
   /** Longer than any load, and than the lag of any readable replica. */
   readonly floorTtlMs: number;
+  /** Time for which a read waits for the load of another process, before it loads by itself. Default: 250. */
+  readonly leaseWaitMs?: number;
+  /** Concurrent calls of the source in one process. Default: 8. */
+  readonly maxConcurrentLoads?: number;
 }
 
 /** Loaded values with the bounds of their position. */
@@ -35,7 +58,8 @@ export interface Loaded<Value> {
   readonly atLeast: Position;
   /** The values show no write after this position. */
   readonly atMost: Position;
-  readonly origin?: ReadOrigin | undefined;
+  /** The server that has answered the query, and its lag. */
+  readonly origin?: { readonly server: string; readonly lagMs: number } | undefined;
 }
 
 /** All existing ids at a position of the primary. */
@@ -56,17 +80,36 @@ export interface CacheSource<Value> {
   position(): Promise<Position>;
   /** Last known epoch of the cluster; 0 for a single server. */
   epoch(): number;
+  /** Differs between databases, and after a restore. Without this method, all caches of one name share their entries. */
+  identity?(): Promise<string>;
+  /**
+   * True for a function without positions or consistency levels. It gets one id at a time, and concurrent reads share its
+   * error. An invalidation waits for `sharedForMs`, because no position lets a reader demand the write.
+   */
+  readonly isPlain?: boolean;
 }
 
 /** Dependencies of a cache. Tests replace `now` and `random`. */
 export interface CacheParts {
   readonly store: CacheStore;
-  readonly metrics: Metrics;
-  readonly logger: Logger;
+  readonly metrics: CacheMetrics | undefined;
+  readonly logger: CacheLogger;
+  /** Called for each read, so that the protections can change at run time. */
   readonly protections: () => CacheProtections;
+  /** Returns the error for a read that finds too many loads waiting. Its `code` is `overloaded`. */
+  readonly overloaded?: () => Error;
   readonly now?: () => number;
   /** At least 0 and below 1. */
   readonly random?: () => number;
+}
+
+/** A cache in front of a database with positions, and the parts that an application can plug in. */
+export interface SourceOptions
+  extends
+    CacheOptions<unknown>,
+    Partial<Pick<CacheParts, 'metrics' | 'logger' | 'protections' | 'overloaded'>> {
+  readonly redis: RedisConfig;
+  readonly source: CacheSource<unknown>;
 }
 
 /** Conditions of a read. */
@@ -76,13 +119,10 @@ export interface CacheRequirement {
   readonly atLeast: Position;
 }
 
-export interface Found<Value> {
+export interface Found<Value> extends Pick<Loaded<Value>, 'atMost' | 'origin'> {
   readonly value: Value | undefined;
   /** `source` if this read has queried the database. */
   readonly from: 'cache' | 'source';
   /** Time since the start of the load. */
   readonly ageMs: number;
-  readonly atMost: Position;
-  /** The server that has answered the query. */
-  readonly origin?: ReadOrigin | undefined;
 }

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from '@jest/globals';
-import { startPosition } from '#database/postgres/position.js';
+import { startPosition } from './cache-options.js';
 import { CacheService } from './cache-service.js';
 import type { Cache } from './cache.js';
 
@@ -15,6 +15,7 @@ const read = async () => (await caches.read('MUG', { allowed: true, atLeast: sta
 beforeEach(async () => {
   [nowMs, readIdentity] = [0, async () => 'first'];
   caches = new CacheService(
+    { close: () => undefined },
     newCache,
     () => readIdentity(),
     () => nowMs,

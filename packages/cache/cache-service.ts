@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { CacheRequirement, Found } from './cache-options.js';
+import { startPosition, type CacheRequirement, type Found } from './cache-options.js';
+import type { CacheStore } from './cache-store.js';
 import type { Cache } from './cache.js';
 
 /** While the cache is in use, the database's identity is read again at this interval, in the background. */
@@ -9,13 +10,23 @@ const checkIntervalMs = 500;
 const maxUncheckedMs = 1_000;
 /** The cache must keep working while the database is silent, so it waits no longer than this. */
 const maxWaitMs = 250;
+const anyPosition: CacheRequirement = { allowed: true, atLeast: startPosition };
+
+/** What JSON makes of a value: a `Date`, for example, becomes a string. */
+export type Json<Value> = Value extends { toJSON(): infer Text }
+  ? Text
+  : Value extends object
+    ? { [Key in keyof Value]: Json<Value[Key]> }
+    : Value;
 
 /**
- * Keeps a cache apart from the caches of all other databases on the same Redis, whether they belong to other shops or to this
- * shop before a restore. The database's identity is a part of each key. If the identity changes, a new and empty cache
+ * The cache that an application injects. `get` and `invalidate` suffice for a function without positions.
+ *
+ * If the source has an identity, that is a part of each key. This keeps the cache apart from the caches of all other
+ * databases on the same Redis, whether they belong to other shops or to this shop before a restore. If the identity changes, a new and empty cache
  * replaces the current cache, and the old keys expire.
  */
-export class CacheService<Value> {
+export class CacheService<Value = unknown> {
   /** Until the database has responded, a random identity shares nothing with other processes. */
   private identity = randomBytes(8).toString('hex');
   private cache: Cache<Value>;
@@ -24,17 +35,30 @@ export class CacheService<Value> {
   private waiting: Promise<void> | undefined;
 
   constructor(
-    private readonly newCache: (identity: string) => Cache<Value>,
-    private readonly readIdentity: () => Promise<string>,
+    private readonly store: Pick<CacheStore, 'close'>,
+    private readonly newCache: (identity?: string) => Cache<Value>,
+    private readonly readIdentity: (() => Promise<string>) | undefined,
     private readonly nowMs: () => number = () => performance.now(),
   ) {
-    this.cache = newCache(this.identity);
+    this.cache = newCache(readIdentity && this.identity);
+  }
+
+  /** Returns a copy of the cached value, and loads it if it is missing. Undefined if there is no value. */
+  async get(id: string): Promise<Json<Value> | undefined> {
+    const { value } = await this.read(checkId(id), anyPosition);
+    return value === undefined ? undefined : (JSON.parse(JSON.stringify(value)) as Json<Value>);
+  }
+
+  /** Call this after a write has been committed, also for a new id. While Redis is unavailable, the invalidation is kept. */
+  async invalidate(ids: string | readonly string[]): Promise<void> {
+    const checked = [ids].flat().map(checkId);
+    await this.use((cache) => cache.invalidate(checked));
   }
 
   /** Reads the identity. If the database is unavailable, the last known identity stays. */
   async check(): Promise<void> {
-    const identity = await this.readIdentity().catch(() => this.identity);
-    if (identity === this.identity) return;
+    const identity = await this.readIdentity?.().catch(() => undefined);
+    if (identity === undefined || identity === this.identity) return;
     this.cache.close();
     this.identity = identity;
     this.cache = this.newCache(identity);
@@ -52,20 +76,17 @@ export class CacheService<Value> {
     return this.use((cache) => cache.announce(ids));
   }
 
-  invalidate(ids: readonly string[]): Promise<void> {
-    return this.use((cache) => cache.invalidate(ids));
-  }
-
   evict(id?: string): Promise<boolean> {
     return this.use((cache) => cache.evict(id));
   }
 
   close(): void {
     this.cache.close();
+    this.store.close();
   }
 
   private use<Result>(work: (cache: Cache<Value>) => Promise<Result>): Promise<Result> {
-    this.checkIfDue();
+    if (this.readIdentity !== undefined) this.checkIfDue();
     return this.waiting === undefined ? work(this.cache) : this.waiting.then(() => work(this.cache));
   }
 
@@ -82,4 +103,12 @@ export class CacheService<Value> {
     const timeout = delay(maxWaitMs, undefined, { ref: false });
     this.waiting = Promise.race([checked, timeout]).finally(() => (this.waiting = undefined));
   }
+}
+
+/** An array from a query string would shift the arguments of a whole batch, and lone surrogates all become one key. */
+function checkId(id: unknown): string {
+  if (typeof id === 'string' && id.isWellFormed()) return id;
+  throw new TypeError(
+    `An id of the cache must be a string of Unicode characters, but this ${typeof id} is not.`,
+  );
 }

@@ -1,8 +1,6 @@
-import type { RedisConfig } from '#service-kit/config/process-config.js';
-import type { Logger } from '#service-kit/logging/logger.js';
-import { startTimer, type Metrics } from '#service-kit/metrics/metrics.js';
+import type { CacheLogger, CacheMetrics } from './observers.js';
 import { isRefusedWrite, probeWrite, readPromotion, whyUnsupported } from './redis-checks.js';
-import { newScriptedRedis, type ScriptedRedis } from './redis-client.js';
+import { newScriptedRedis, type RedisConfig, type ScriptedRedis } from './redis-client.js';
 
 /**
  * Timeout of a command, as a multiple of the silence after which readers stop waiting (2 s in all). It
@@ -41,8 +39,8 @@ export class CacheStore {
 
   constructor(
     private readonly config: RedisConfig,
-    private readonly metrics: Metrics,
-    private readonly logger: Logger,
+    private readonly metrics: CacheMetrics | undefined,
+    private readonly logger: CacheLogger,
     /** A cache that is slower than the database is useless. */
     private readonly watch = new SilenceWatch(),
   ) {
@@ -67,7 +65,9 @@ export class CacheStore {
     const timer = setTimeout(() => this.firstContact.resolve(), maxStartMs);
     await this.firstContact.promise;
     clearTimeout(timer);
-    if (this.unsupported !== undefined) throw new Error(this.unsupported);
+    if (this.unsupported === undefined) return;
+    this.close();
+    throw new Error(this.unsupported);
   }
 
   /** True from a refused write until Redis is in use again. Its entries miss the invalidations of that time. */
@@ -100,18 +100,19 @@ export class CacheStore {
 
   /** For listeners, which run while `run` still rejects commands. */
   async attempt<T>(command: string, work: (redis: ScriptedRedis) => Promise<T>): Promise<T | undefined> {
-    const elapsed = startTimer();
+    const beganAtMs = performance.now();
+    const count = (outcome: 'success' | 'failure' | 'timeout'): void => {
+      this.metrics?.redis.observe({ command, outcome }, (performance.now() - beganAtMs) / 1_000);
+      this.metrics?.traffic.countCall('redis', outcome);
+    };
     try {
       const result = await this.watch.guard(work(this.redis));
-      this.metrics.redis.observe({ command, outcome: 'success' }, elapsed());
-      this.metrics.traffic.countCall('redis', 'success');
+      count('success');
       return result;
     } catch (error) {
       const timeout =
         error instanceof Silence || (error instanceof Error && error.message === 'Command timed out');
-      const outcome = timeout ? 'timeout' : 'failure';
-      this.metrics.redis.observe({ command, outcome }, elapsed());
-      this.metrics.traffic.countCall('redis', outcome);
+      count(timeout ? 'timeout' : 'failure');
       if (timeout || isRefusedWrite(error)) this.goAway(error);
       else if (this.redis.status === 'ready')
         this.logger.warn({ err: error, command }, 'Redis refused a command');
@@ -138,17 +139,20 @@ export class CacheStore {
   private async inspect(): Promise<void> {
     this.uselessSinceMs = undefined;
     this.unsupported = await whyUnsupported(this.redis);
-    this.firstContact.resolve();
     if (this.unsupported === undefined) await this.comeBack();
-    else this.logger.error(this.unsupported);
+    else this.logger.error({}, this.unsupported);
+    this.firstContact.resolve();
   }
 
   private goAway(error?: Error): void {
     this.returning = false;
     const isRefusal = isRefusedWrite(error);
-    this.metrics.redisUp.set(0);
+    this.metrics?.redisUp.set(0);
     // A silent Redis keeps its connections.
-    this.metrics.traffic.noteServer('redis', this.redis.status === 'ready' && !isRefusal ? 'silent' : 'down');
+    this.metrics?.traffic.noteServer(
+      'redis',
+      this.redis.status === 'ready' && !isRefusal ? 'silent' : 'down',
+    );
     if (isRefusal && !this.refuses)
       this.logger.warn({ err: error }, 'Redis refuses writes; reads go to the database');
     else if (!this.isOutageLogged && !this.closed)
@@ -191,9 +195,9 @@ export class CacheStore {
     this.isPromotionNew = false;
     this.isOutageLogged = false;
     this.uselessSinceMs = undefined;
-    this.metrics.redisUp.set(1);
-    this.metrics.traffic.noteServer('redis', 'responding');
-    this.logger.info('Redis answers');
+    this.metrics?.redisUp.set(1);
+    this.metrics?.traffic.noteServer('redis', 'responding');
+    this.logger.info({}, 'Redis answers');
   }
 }
 

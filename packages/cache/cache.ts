@@ -1,4 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ServiceUnavailableException } from '@nestjs/common';
 import {
+  maxKeptPayloadLength,
   parseEntry,
   EntryReader,
   covers,
@@ -11,8 +14,14 @@ import {
   type PositionKey,
   type Held,
 } from './entry.js';
-import { startPosition, type Position } from '#database/postgres/position.js';
-import type { CacheRequirement, CacheOptions, CacheParts, CacheSource, Found } from './cache-options.js';
+import type {
+  CacheRequirement,
+  CacheOptions,
+  CacheParts,
+  CacheSource,
+  Found,
+  Position,
+} from './cache-options.js';
 import { CacheLoader, type Fetched } from './cache-loader.js';
 import { EntryChanges } from './entry-changes.js';
 import { Invalidations } from './invalidations.js';
@@ -42,11 +51,11 @@ type ReadResult =
   | 'bypassed'
   | 'degraded';
 
-/** The methods that a service needs of a cache. `CacheService` has them too. */
-export type CacheAccess<Value> = Pick<Cache<Value>, 'read' | 'peek' | 'announce' | 'invalidate' | 'evict'>;
-
 /** After this many shared loads without a sufficient value, a read loads by itself. */
 const maxShared = 3;
+
+const overloaded = (): Error =>
+  Object.assign(new ServiceUnavailableException('Too many loads are waiting'), { code: 'overloaded' });
 
 /**
  * Cache-aside: a read queries Redis first, and loads missing values. Every entry contains its position in the
@@ -69,7 +78,7 @@ export class Cache<Value> {
     private readonly options: CacheOptions<Value>,
     private readonly source: CacheSource<Value>,
   ) {
-    this.parts = { now: Date.now, random: Math.random, ...parts };
+    this.parts = { now: Date.now, random: Math.random, overloaded, ...parts };
     const { store, logger, metrics, now } = this.parts;
     const { name, cluster } = options;
     this.entries = new SharedEntries(
@@ -110,7 +119,7 @@ export class Cache<Value> {
       this.entries,
       store,
       () => source.position(),
-      (outcome, ids) => metrics.cacheInvalidations.inc({ cache: name, outcome }, ids),
+      (outcome, ids) => metrics?.cacheInvalidations.inc({ cache: name, outcome }, ids),
     );
   }
 
@@ -129,7 +138,7 @@ export class Cache<Value> {
     return this.foundIn(recent.entry, recent.value, isStale ? 'stale' : 'hit');
   }
 
-  /** @throws errors of the load; Problem `overloaded` if too many loads are waiting */
+  /** @throws errors of the load, and the error of `overloaded` if too many loads are waiting */
   async read(id: string, requirement: CacheRequirement): Promise<Found<Value>> {
     if (!requirement.allowed) return this.bypass(id);
     const local = this.readLocally(id, requirement);
@@ -185,6 +194,8 @@ export class Cache<Value> {
     this.recent.forget(ids);
     if (this.parts.protections().versions) await this.invalidations.add(ids);
     else await this.entries.dropBlindly(ids);
+    // A timer can end a millisecond early.
+    if (this.source.isPlain && this.options.sharedForMs) await sleep(this.options.sharedForMs + 1);
   }
 
   /** Deletes an entry from Redis, or all of them, as an eviction would. False if Redis is unavailable. */
@@ -233,7 +244,7 @@ export class Cache<Value> {
       case 'fresh':
         return this.foundIn(reading.entry, reading.value, reading.value === undefined ? 'absent' : 'hit');
       case 'unreadable':
-        this.parts.metrics.cacheDropped.inc({ cache: this.options.name });
+        this.parts.metrics?.cacheDropped.inc({ cache: this.options.name });
         if (held.text !== null) void this.entries.drop(id, held.text);
         return undefined;
       case 'behind':
@@ -248,7 +259,9 @@ export class Cache<Value> {
       const inFlight = this.loader.loadInFlight(id);
       if (inFlight === undefined) break;
       // The load may fail for another read's consistency level, and succeed for this one.
-      const fetched = await inFlight.catch(() => undefined);
+      const fetched = await (this.source.isPlain ? inFlight : inFlight.catch(() => undefined));
+      // Only the first load has begun before this read, and so can miss a write that was invalidated before this read.
+      if (shared === 0 && fetched?.hasLostLease) continue;
       if (fetched !== undefined && covers(fetched.atLeast, atLeast))
         return this.foundBy(fetched, 'shared', 'cache');
     }
@@ -277,14 +290,13 @@ export class Cache<Value> {
   }
 
   private count(result: ReadResult, from: Found<Value>['from']): void {
-    const { cacheReads, traffic } = this.parts.metrics;
-    cacheReads.inc({ cache: this.options.name, result });
-    traffic.countCacheRead(from === 'cache');
+    this.parts.metrics?.cacheReads.inc({ cache: this.options.name, result });
+    this.parts.metrics?.traffic.countCacheRead(from === 'cache');
   }
 }
 
 function keyOfDemand(atLeast: Position): PositionKey {
-  return atLeast === startPosition ? startPositionKey : positionKeyOf(atLeast);
+  return atLeast.lsn === 0n && atLeast.epoch === 0 ? startPositionKey : positionKeyOf(atLeast);
 }
 
 /** A shared absence would hide a new product from its first readers. */
@@ -293,6 +305,7 @@ function sharedOf<Value>(
   held: Held | undefined,
 ): RecentRead<Value> | undefined {
   if (reading?.kind !== 'fresh' || reading.value === undefined) return undefined;
+  if (reading.entry.payload.length > maxKeptPayloadLength) return undefined;
   return { entry: reading.entry, value: reading.value, generation: held?.generation };
 }
 

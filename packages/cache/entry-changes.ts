@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { Redis } from 'ioredis';
-import type { Logger } from '#service-kit/logging/logger.js';
 import type { CacheStore } from './cache-store.js';
 import { parseGeneration, type CacheGeneration } from './entry.js';
+import type { CacheLogger } from './observers.js';
 import type { SharedEntries } from './shared-entries.js';
 
 const channel = '__redis__:invalidate';
@@ -35,7 +35,7 @@ export class EntryChanges {
   constructor(
     private readonly store: CacheStore,
     private readonly entries: SharedEntries,
-    private readonly logger: Logger,
+    private readonly logger: CacheLogger,
     private readonly onChange: (ids: readonly string[]) => void,
   ) {
     this.markerPrefix = `${entries.spaceKey}-marker:${randomUUID()}:`;

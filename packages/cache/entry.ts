@@ -1,7 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { Position } from '#database/postgres/position.js';
-import type { CacheProtections } from '#contract/control/settings.js';
-import type { CacheOptions, CacheParts, CacheSource } from './cache-options.js';
+import type { CacheOptions, CacheParts, CacheProtections, CacheSource, Position } from './cache-options.js';
 
 /**
  * A position as text of fixed width, which Redis can compare: 8 hexadecimal digits of the epoch, 16 of the
@@ -87,6 +85,9 @@ export interface CacheEntry {
   /** JSON; empty without a value. */
   readonly payload: string;
 }
+
+/** A process keeps thousands of entries in its memory, but none with a longer payload. */
+export const maxKeptPayloadLength = 16_384;
 
 /** `outdated` keeps a value that may be served during an overload. */
 export type EntryKind = 'value' | 'absent' | 'outdated' | 'floor';
@@ -222,8 +223,8 @@ export class EntryReader<Value> {
   /** Undefined if the value does not match the schema. */
   valueOf(entry: CacheEntry): Value | undefined {
     try {
-      const parsed = this.options.schema.safeParse(JSON.parse(entry.payload));
-      return parsed.success ? parsed.data : undefined;
+      const value = JSON.parse(entry.payload) as Value;
+      return this.options.schema === undefined ? value : this.options.schema.safeParse(value).data;
     } catch {
       return undefined;
     }

@@ -1,4 +1,4 @@
-import type { Position } from '#database/postgres/position.js';
+import type { Position } from './cache-options.js';
 import type { CacheStore } from './cache-store.js';
 import { floorAt } from './entry.js';
 import type { SharedEntries } from './shared-entries.js';
@@ -6,6 +6,7 @@ import type { SharedEntries } from './shared-entries.js';
 /** Maximum number of keys kept while Redis is unavailable. Beyond it, the whole cache is invalidated. */
 const maxKept = 10_000;
 const retryMs = 500;
+const maxCatchUps = 10;
 
 export type InvalidationOutcome = 'done' | 'kept' | 'everything';
 
@@ -16,7 +17,7 @@ export type InvalidationOutcome = 'done' | 'kept' | 'everything';
 export class Invalidations {
   private kept = new Set<string>();
   private everything = false;
-  private running: Promise<void> | undefined;
+  private running: Promise<boolean> | undefined;
   private retry: NodeJS.Timeout | undefined;
 
   constructor(
@@ -49,21 +50,25 @@ export class Invalidations {
     await this.running;
     // Other processes may not have sent their refused invalidations again yet, and it is unknown which ones a failover lost.
     this.everything ||= this.store.missesInvalidations;
-    await this.sendInvalidations(true);
+    // Writes continue during each round, and their invalidations are kept too.
+    for (let round = 0; round < maxCatchUps; round += 1) if (!(await this.sendInvalidations(true))) return;
   }
 
-  private async sendInvalidations(returning: boolean): Promise<void> {
-    if (this.kept.size === 0 && !this.everything) return;
+  /** True if there were invalidations, and Redis has received them. */
+  private async sendInvalidations(returning: boolean): Promise<boolean> {
+    if (this.kept.size === 0 && !this.everything) return false;
     const ids = [...this.kept];
     const { everything } = this;
     this.kept.clear();
     this.everything = false;
     const told = await this.trySendInvalidations(ids, everything, returning);
-    if (told) return everything ? this.count('everything', 1) : this.count('done', ids.length);
-    this.count('kept', ids.length);
+    if (told && everything) this.count('everything', 1);
+    else this.count(told ? 'done' : 'kept', ids.length);
+    if (told) return true;
     this.everything ||= everything;
     for (const id of ids) this.kept.add(id);
     this.sendLater();
+    return false;
   }
 
   private async trySendInvalidations(

@@ -2,6 +2,8 @@ import { LRUCache } from 'lru-cache';
 import {
   covers,
   epochOf,
+  maxKeptPayloadLength,
+  startPositionKey,
   type CacheEntry,
   type PositionKey,
   type CacheGeneration,
@@ -45,6 +47,7 @@ export class LocalFallback {
   /** @param moment value of `moment` before the read */
   remember(id: string, entry: CacheEntry, moment: number): void {
     if (moment !== this.writes) return;
+    if (entry.payload.length > maxKeptPayloadLength) return void this.copies.delete(id);
     const known = this.copies.peek(id);
     if (known?.entry.loadedAtMs === entry.loadedAtMs && known.incarnation === this.incarnation) return;
     const lifeMs = entry.kind === 'absent' ? this.options.absentTtlMs : this.options.ttlMs;
@@ -63,6 +66,8 @@ export class LocalFallback {
     const generation = held?.generation;
     if (generation !== undefined && (incarnation === undefined || incarnation === generation.incarnation))
       return undefined;
+    // Without positions, no floor shows whether the copy is older than what Redis has received since its loss.
+    if (floor === startPositionKey && typeof held?.text === 'string') return undefined;
     const { entry } = copy;
     const current = epochOf(entry.atLeast) >= this.epoch();
     return current && covers(entry.atLeast, atLeast) && covers(entry.atLeast, floor) ? entry : undefined;

@@ -63,11 +63,11 @@ export class RecentReads<Value> {
     return covers(entry.atLeast, atLeast) && epochOf(entry.atLeast) >= epoch() ? read : undefined;
   }
 
-  /** Begins a lookup, or joins the lookup in flight. Pass its result to `end`. */
+  /** Begins a lookup, or joins a lookup in flight that is younger than `keptMs`. Pass its result to `end`. */
   lookUp(id: string): LookUp<Value> {
     const known = this.lookUps.peek(id);
-    if (known !== undefined && known.read === undefined) return known;
-    const { now, changes } = this.parts;
+    const { now, changes, keptMs } = this.parts;
+    if (known !== undefined && known.read === undefined && now() - known.beganAtMs < keptMs) return known;
     const begun = {
       beganAtMs: now(),
       subscription: changes.subscription,

@@ -2,8 +2,18 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, type RedisOptions } from 'ioredis';
-import type { RedisConfig } from '#service-kit/config/process-config.js';
 import { scripts, type Scripts } from './scripts.js';
+
+export interface RedisConfig {
+  /** With Sentinels, its host is the name under which they know the primary. */
+  readonly url: string;
+  /** HOST:PORT of each Sentinel. */
+  readonly sentinels?: readonly string[] | undefined;
+  /** Read for each connection, so that a new password needs no restart. */
+  readonly passwordFile?: string | undefined;
+  /** Certificate of the authority that has signed that of the server; a public one by default. */
+  readonly caFile?: string | undefined;
+}
 
 export type ScriptedRedis = Redis & Scripts;
 

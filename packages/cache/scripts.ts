@@ -129,9 +129,9 @@ redis.call('PEXPIRE', KEYS[1], ${spaceTtlMs})
 return space
 `;
 
-/** Deletes a key if its value has not changed. KEYS: key. ARGV: expected value. */
+/** Sets the TTL of a key if its value has not changed. KEYS: key. ARGV: expected value, TTL in ms (0 deletes the key). */
 const cacheDrop = `
-if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end
+if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) end
 return 0
 `;
 

@@ -131,13 +131,14 @@ export class SharedEntries {
     await this.store.run('set', (redis) => redis.set(this.entryKey(id), text, 'PX', ttlMs));
   }
 
-  async release(id: string, token: string): Promise<void> {
-    await this.store.run('cacheDrop', (redis) => redis.cacheDrop(this.leaseKey(id), token));
+  /** Ends a lease now, or `afterMs` from now. A lease that has ended does not return. */
+  async release(id: string, token: string, afterMs = 0): Promise<void> {
+    await this.store.run('cacheDrop', (redis) => redis.cacheDrop(this.leaseKey(id), token, afterMs));
   }
 
   /** Deletes the key if its content is still `text`. */
   async drop(id: string, text: string): Promise<void> {
-    await this.store.run('cacheDrop', (redis) => redis.cacheDrop(this.entryKey(id), text));
+    await this.store.run('cacheDrop', (redis) => redis.cacheDrop(this.entryKey(id), text, 0));
   }
 
   /** Deletes the keys without leases, as most implementations of cache-aside do. */

@@ -1,10 +1,8 @@
-import { Semaphore } from '#service-kit/overload/semaphore.js';
 import { Batcher } from './batcher.js';
-import type { CacheParts, CacheSource, Found, Loaded } from './cache-options.js';
+import type { CacheOptions, CacheParts, CacheSource, Found, Loaded } from './cache-options.js';
 import { positionKeyOf, startPositionKey, type PositionKey } from './entry.js';
 
-/** Concurrent statements of a process, and statements in the queue. */
-const maxLoads = 8;
+/** Statements in the queue of a process. */
 const maxWaiting = 2_000;
 
 /** A value from the database, with the bounds of its position. */
@@ -15,13 +13,14 @@ export interface LoadedValue<Value> extends Pick<Found<Value>, 'value' | 'origin
 
 /** Queries the database behind a cache: a limited number of statements at a time, which concurrent loads share. */
 export class SourceLoads<Value> {
-  private readonly statements = new Semaphore(maxLoads, maxWaiting);
+  private running = 0;
+  private readonly waiting: (() => void)[] = [];
   private readonly ofAnyServer = new Batcher((ids: readonly string[]) => this.query(ids, 'load'));
   private readonly ofPrimary = new Batcher((ids: readonly string[]) => this.query(ids, 'loadLatest'));
 
   constructor(
     private readonly parts: Required<CacheParts>,
-    private readonly cacheName: string,
+    private readonly options: Pick<CacheOptions<Value>, 'name' | 'maxConcurrentLoads'>,
     private readonly source: CacheSource<Value>,
   ) {}
 
@@ -35,24 +34,36 @@ export class SourceLoads<Value> {
    * readers that accept every position share it.
    */
   forCache(id: string, atLeast: PositionKey): Promise<LoadedValue<Value>> {
-    return atLeast === startPositionKey ? this.ofAnyServer.add(id, (find) => find(id)) : this.alone(id);
+    if (atLeast !== startPositionKey || this.source.isPlain) return this.alone(id);
+    return this.ofAnyServer.add(id, (find) => find(id));
   }
 
   /** Reads from the primary. */
   latest(id: string): Promise<LoadedValue<Value>> {
-    return this.ofPrimary.add(id, (find) => find(id));
+    return this.source.isPlain ? this.alone(id) : this.ofPrimary.add(id, (find) => find(id));
   }
 
   private async query(
     ids: readonly string[],
     how: 'load' | 'loadLatest',
   ): Promise<(id: string) => LoadedValue<Value>> {
-    const load = (): Promise<Loaded<Value>> => {
-      this.parts.metrics.cacheLoads.inc({ cache: this.cacheName }, ids.length);
+    const load = async (): Promise<Loaded<Value>> => {
+      this.parts.metrics?.cacheLoads.inc({ cache: this.options.name }, ids.length);
       return this.source[how](ids);
     };
-    const loaded = await (this.parts.protections().boundedLoads ? this.statements.use(load) : load());
+    const loaded = await (this.parts.protections().boundedLoads ? this.inTurn(load) : load());
     const [atLeast, atMost] = [positionKeyOf(loaded.atLeast), positionKeyOf(loaded.atMost)];
     return (id) => ({ value: loaded.values.get(id), atLeast, atMost, origin: loaded.origin });
+  }
+
+  private async inTurn<Result>(load: () => Promise<Result>): Promise<Result> {
+    if (this.running < (this.options.maxConcurrentLoads ?? 8)) this.running += 1;
+    else if (this.waiting.length >= maxWaiting) throw this.parts.overloaded();
+    else await new Promise<void>((resolve) => this.waiting.push(resolve));
+    return load().finally(() => {
+      const next = this.waiting.shift();
+      if (next === undefined) this.running -= 1;
+      else next();
+    });
   }
 }

@@ -1,19 +1,10 @@
-import {
-  Global,
-  Module,
-  Optional,
-  type DynamicModule,
-  type OnApplicationShutdown,
-  type OnModuleDestroy,
-  type OnModuleInit,
-  type Provider,
-} from '@nestjs/common';
+import { Global, Module, Optional, type DynamicModule, type OnModuleInit } from '@nestjs/common';
 import { Audit } from '#transactions/audit/audit.js';
 import { BooksController } from '#transactions/audit/books.controller.js';
-import { CacheService } from '#cache/cache-service.js';
-import { CacheStore } from '#cache/cache-store.js';
+import { CacheModule, CacheService, type RedisConfig } from 'tristate-shop/cache';
+import { Problem } from '#contract/errors/problem.js';
 import { PriceSource } from '#contract/inventory/price-source.js';
-import { ProcessConfig, type RedisConfig } from '#service-kit/config/process-config.js';
+import { ProcessConfig } from '#service-kit/config/process-config.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Logger } from '#service-kit/logging/logger.js';
@@ -34,7 +25,7 @@ import { fillCatalogue } from './domain/fill-catalogue.js';
 import type { Product } from './domain/products.js';
 import { completeCatalogue } from './adapters/complete-catalogue.js';
 import { InventoryAudit } from './adapters/inventory-audit.js';
-import { newProductCache } from './adapters/product-cache.js';
+import { productCacheOptions } from './adapters/product-cache.js';
 import { ProductSource } from './adapters/product-source.js';
 import { PostgresProducts } from './adapters/products.js';
 import { reserveStock } from './adapters/reserve-stock.js';
@@ -54,7 +45,7 @@ import { createSearchIndexes } from './adapters/search-indexes.js';
   ],
   exports: [PriceSource],
 })
-export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
+export class InventoryModule implements OnModuleInit {
   static readonly openApi = inventoryPaths;
 
   constructor(
@@ -65,7 +56,6 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     private readonly participant: Participant,
     private readonly audit: Audit,
     @Optional() private readonly cache?: CacheService<Product>,
-    @Optional() private readonly cacheStore?: CacheStore,
     @Optional() private readonly serviceServer?: ServiceServer,
   ) {}
 
@@ -73,7 +63,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     return {
       module: InventoryModule,
       controllers: transport === 'rest' ? [PricesController, BranchesController, BooksController] : [],
-      providers: redis === undefined ? [] : cacheProviders(redis, database?.maxReplicaLagMs ?? 0),
+      imports: redis === undefined ? [] : [productCacheModule(redis, database?.maxReplicaLagMs ?? 0)],
     };
   }
 
@@ -81,7 +71,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     this.participant.register(reserveStock((skus) => void this.cache?.invalidate(skus)));
     this.audit.register('inventory', new InventoryAudit(this.databases.inventory.database));
     if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
-    await this.cacheStore?.requireSupported();
+    // Nest starts a global module before the modules that it imports.
     await this.cache?.check();
     const fill = (): Promise<void> =>
       fillCatalogue(this.products, this.cache, this.config.catalogueProducts ?? 0);
@@ -92,37 +82,21 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
       this.logger.warn({ err }, 'indexes are missing; the next start tries again'),
     );
   }
-
-  onModuleDestroy(): void {
-    this.cache?.close();
-  }
-
-  /** The last requests read through the cache, and have ended now. */
-  onApplicationShutdown(): void {
-    this.cacheStore?.close();
-  }
 }
 
-function cacheProviders(redis: RedisConfig, maxReplicaLagMs: number): Provider[] {
-  return [
-    typedFactory({
-      provide: CacheStore,
-      inject: [Metrics, Logger],
-      useFactory: (metrics, logger) => new CacheStore(redis, metrics, logger),
+function productCacheModule(redis: RedisConfig, maxReplicaLagMs: number): DynamicModule {
+  return CacheModule.forRootAsync({
+    inject: [ContextDatabases, Metrics, Settings, Logger],
+    useFactory: ({ inventory }: ContextDatabases, metrics: Metrics, settings: Settings, logger: Logger) => ({
+      ...productCacheOptions(maxReplicaLagMs),
+      redis,
+      source: new ProductSource(inventory.reader, inventory.database),
+      metrics,
+      logger,
+      protections: () => settings.cache,
+      overloaded: () => new Problem('overloaded'),
     }),
-    typedFactory({
-      provide: CacheService,
-      inject: [ContextDatabases, CacheStore, Metrics, Settings, Logger],
-      useFactory: ({ inventory }, store, metrics, settings, logger) => {
-        const parts = { store, metrics, logger, protections: () => settings.cache };
-        const source = new ProductSource(inventory.reader, inventory.database);
-        return new CacheService(
-          (identity) => newProductCache(parts, source, maxReplicaLagMs, identity),
-          () => source.identity(),
-        );
-      },
-    }),
-  ];
+  });
 }
 
 export const inventoryService: ServiceDefinition = {

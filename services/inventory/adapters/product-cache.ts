@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { Cache } from '#cache/cache.js';
-import type { CacheParts, CacheSource } from '#cache/cache-options.js';
+import type { CacheOptions } from 'tristate-shop/cache';
 import { productSchema } from '#contract/inventory/products.js';
 import type { Product } from '../domain/products.js';
 
@@ -15,25 +14,15 @@ const maxStaleMs = 60_000;
 /** Longer than any load whose result is stored. */
 const maxLoadMs = 20_000;
 
-export function newProductCache(
-  parts: CacheParts,
-  source: CacheSource<Product>,
-  maxReplicaLagMs: number,
-  databaseIdentity?: string,
-): Cache<Product> {
-  return new Cache(
-    parts,
-    {
-      name: 'product',
-      cluster: databaseIdentity,
-      schema: z.strictObject(productSchema.shape),
-      ttlMs,
-      absentTtlMs,
-      staleMs,
-      sharedForMs,
-      maxStaleMs,
-      floorTtlMs: maxReplicaLagMs + maxLoadMs,
-    },
-    source,
-  );
+export function productCacheOptions(maxReplicaLagMs: number): CacheOptions<Product> {
+  return {
+    name: 'product',
+    schema: z.strictObject(productSchema.shape),
+    ttlMs,
+    absentTtlMs,
+    staleMs,
+    sharedForMs,
+    maxStaleMs,
+    floorTtlMs: maxReplicaLagMs + maxLoadMs,
+  };
 }

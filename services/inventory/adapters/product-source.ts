@@ -1,5 +1,5 @@
 import { acknowledgesNothing } from '#database/postgres/sql.js';
-import type { CacheSource, Loaded, AllIds } from '#cache/cache-options.js';
+import type { CacheSource, Loaded, AllIds } from 'tristate-shop/cache';
 import type { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { outsideOfRequests } from '#service-kit/logging/correlation.js';
 import type { Database, Statement } from '#database/postgres/database.js';

@@ -1,6 +1,6 @@
 import { Body, Controller, Delete, Get, Optional, Param, Post, UseGuards } from '@nestjs/common';
 import type { z } from 'zod';
-import { CacheService } from '#cache/cache-service.js';
+import { CacheService } from 'tristate-shop/cache';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
 import { addProduct } from '../domain/add-product.js';

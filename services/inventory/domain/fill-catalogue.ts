@@ -1,4 +1,4 @@
-import type { CacheAccess } from '#cache/cache.js';
+import type { CacheService } from 'tristate-shop/cache';
 import { extraSkuPrefix, standardProductCount } from '#contract/inventory/products.js';
 import type { Product, Products } from './products.js';
 
@@ -28,7 +28,7 @@ function extraProduct(index: number): Product {
 /** Extends the standard catalogue to `size` products. It removes none, and several instances may run it at once. */
 export async function fillCatalogue(
   store: CatalogueStore,
-  cache: Pick<CacheAccess<Product>, 'announce' | 'invalidate'> | undefined,
+  cache: Pick<CacheService<Product>, 'announce' | 'invalidate'> | undefined,
   size: number,
 ): Promise<void> {
   const extraCount = size - standardProductCount;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Found } from '#cache/cache-options.js';
+import type { Found } from 'tristate-shop/cache';
 import type { CacheRequirement } from '#database/consistency/consistent-reader.js';
 import { startPosition } from '#database/postgres/position.js';
 import { readStaleProduct } from './read-product.js';

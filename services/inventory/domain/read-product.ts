@@ -1,5 +1,4 @@
-import type { Found } from '#cache/cache-options.js';
-import type { CacheAccess } from '#cache/cache.js';
+import type { CacheService, Found } from 'tristate-shop/cache';
 import type { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import type { Product, Products } from './products.js';
 
@@ -9,7 +8,7 @@ import type { Product, Products } from './products.js';
  */
 export async function readProduct(
   products: Products,
-  cache: CacheAccess<Product> | undefined,
+  cache: CacheService<Product> | undefined,
   reader: ConsistentReader | undefined,
   sku: string,
 ): Promise<Product | undefined> {
@@ -25,7 +24,7 @@ export async function readProduct(
  * otherwise, and without a cached value.
  */
 export async function readStaleProduct<Value>(
-  cache: Pick<CacheAccess<Value>, 'peek'> | undefined,
+  cache: Pick<CacheService<Value>, 'peek'> | undefined,
   reads: Pick<ConsistentReader, 'cacheRequirement' | 'servedFromCache'> | undefined,
   sku: string,
 ): Promise<{ readonly value: Value; readonly ageMs: number } | undefined> {

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { Cache } from '#cache/cache.js';
 import { parseEntry } from '#cache/entry.js';
-import type { RedisConfig } from '#service-kit/config/process-config.js';
+import type { RedisConfig } from 'tristate-shop/cache';
 import { newTempFolder } from '../../support/run/temp-folder.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import {

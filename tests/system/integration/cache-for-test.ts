@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Cache } from '#cache/cache.js';
 import type { CacheRequirement, CacheOptions, CacheSource, Found, Loaded } from '#cache/cache-options.js';
 import { CacheStore, SilenceWatch } from '#cache/cache-store.js';
-import type { RedisConfig } from '#service-kit/config/process-config.js';
+import type { RedisConfig } from 'tristate-shop/cache';
 import type { Metrics } from '#service-kit/metrics/metrics.js';
 import { startPosition, type Position } from '#database/postgres/position.js';
 import type { CacheProtection, CacheProtections } from '#contract/control/settings.js';

@@ -7,7 +7,8 @@ import { currentReading } from '#service-kit/logging/correlation.js';
 import type { Database } from '#database/postgres/database.js';
 import { addProduct } from '#services/inventory/domain/add-product.js';
 import type { Product } from '#services/inventory/domain/products.js';
-import { newProductCache } from '#services/inventory/adapters/product-cache.js';
+import { Cache } from '#cache/cache.js';
+import { productCacheOptions } from '#services/inventory/adapters/product-cache.js';
 import { ProductSource } from '#services/inventory/adapters/product-source.js';
 import { PostgresProducts } from '#services/inventory/adapters/products.js';
 import { waitUntil } from '../e2e/wait-until.js';
@@ -53,7 +54,7 @@ describe('the cache of products', () => {
     const reader = new ConsistentReader(database, { ...config, replicated: true }, sql, currentReading);
     const source = new ProductSource(reader, database);
     const newShop = (): Promise<ProcessForTest<Product>> =>
-      newCachingProcess(redis.url, (parts) => newProductCache(parts, source, maxReplicaLagMs));
+      newCachingProcess(redis.url, (parts) => new Cache(parts, productCacheOptions(maxReplicaLagMs), source));
     shops = [await newShop(), await newShop()];
     asked = await statements();
   });
@@ -107,8 +108,9 @@ describe('the cache of products', () => {
       const source = new ProductSource(new ConsistentReader(own, config, sql, currentReading), own);
       let cache: CacheService<Product> | undefined;
       const opened = await newCachingProcess(redis.url, (parts) => {
-        const newCache = (identity: string) => newProductCache(parts, source, maxReplicaLagMs, identity);
-        cache = new CacheService(newCache, () => source.identity());
+        const newCache = (cluster?: string) =>
+          new Cache(parts, { ...productCacheOptions(maxReplicaLagMs), cluster }, source);
+        cache = new CacheService(parts.store, newCache, () => source.identity());
         return newCache('unused');
       });
       shops.push(opened);

@@ -13,6 +13,9 @@ const INSTALL_OPTIONS = [
   '--no-fund',
   '--include=dev',
   '--include=optional',
+  // Nest, ioredis and pg are peer dependencies.
+  '--include=peer',
+  '--no-legacy-peer-deps',
   '--no-global',
   '--location=project',
   '--no-dry-run',

@@ -9,6 +9,7 @@ const { newProgress } = await import('../shared/progress.mjs');
 const { root } = await import('../shared/folders.mjs');
 const { Failure, tell } = await import('../shared/run-command.mjs');
 const { setUp } = await import('../build/set-up.mjs');
+const { writePackageTypes } = await import('../build/package-types.mjs');
 
 // In a global installation from git, npm passes `--global` on to its temporary clone. That links the clone into the
 // folder which npm is filling at the same time, and both end with errors that explain nothing.
@@ -22,5 +23,11 @@ if (isTemporaryClone && existsSync(globalFolder) && realpathSync(globalFolder) =
 /** The set-up itself runs `npm ci`, and a command that `npx` starts does its own set-up. */
 const isLeftToCaller = ['ci', 'exec'].includes(process.env.npm_command);
 
-// Scripts read the name of the tarball from the standard output of `npm pack`.
-if (!isLeftToCaller) await setUp(newProgress({ stream: process.stderr })).catch(tell);
+async function buildPackage() {
+  // Scripts read the name of the tarball from the standard output of `npm pack`.
+  const progress = newProgress({ stream: process.stderr });
+  await setUp(progress);
+  await progress.step('types of the package', writePackageTypes);
+}
+
+if (!isLeftToCaller) await buildPackage().catch(tell);

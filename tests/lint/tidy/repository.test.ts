@@ -6,6 +6,7 @@ import { deadFileFindings } from './dead-files.js';
 import { deletionFindings } from './deletion-rules.js';
 import { commandFindings, linkFindings, tristateCommandsIn } from './document-rules.js';
 import { importCycleFindings } from './import-cycles.js';
+import { importLimitFindings, importLimits } from './import-limits.js';
 import { importFindings, readImportRules } from './import-rules.js';
 import { loadFindings } from './loaded-packages.js';
 import { machineFindings } from './machine-rules.js';
@@ -48,6 +49,12 @@ describe('the repository is tidy', () => {
   it.each(['core', 'sdk-trace'])('starts a service without @opentelemetry/%s', (name) =>
     expectNone(loadFindings(sources, 'services/monolith/main.ts', `@opentelemetry/${name}`)),
   );
+  it.each(importLimits)('keeps the imports of $entry within $maxLines lines', (limit) =>
+    expectNone([
+      ...importLimitFindings(sources, limit),
+      ...(limit.without ?? []).flatMap((name) => loadFindings(sources, limit.entry, name)),
+    ]),
+  );
   it('names files for their concepts, in kebab-case', () => expectNone(nameFindings(sources)));
   it('has no dead file', () => expectNone(deadFileFindings(sources, settings)));
   it('deletes databases and data folders only through the guard', () => expectNone(deletionFindings(files)));
@@ -55,12 +62,17 @@ describe('the repository is tidy', () => {
   it('styles each screen of the console separately', () => expectNone(styleScopeFindings(files)));
   it('has no dead link in its documents', () => expectNone(linkFindings(files)));
 
-  const { scripts, dependencies, devDependencies } = JSON.parse(
+  const { scripts, dependencies, peerDependencies, devDependencies } = JSON.parse(
     readFileSync(path.join(root, 'package.json'), 'utf8'),
-  ) as Record<'scripts' | 'dependencies' | 'devDependencies', object>;
+  ) as Record<'scripts' | 'dependencies' | 'peerDependencies' | 'devDependencies', object>;
 
   it('documents only commands that exist', () =>
     expectNone(commandFindings(files, Object.keys(scripts), tristateCommandsIn(sources))));
   it('has no unused dependency', () =>
-    expectNone(unusedPackageFindings(sources, Object.keys({ ...dependencies, ...devDependencies }))));
+    expectNone(
+      unusedPackageFindings(
+        sources,
+        Object.keys({ ...dependencies, ...peerDependencies, ...devDependencies }),
+      ),
+    ));
 });

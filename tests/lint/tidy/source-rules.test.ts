@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { root } from '#bootstrap/shared/folders.mjs';
 import { deadFileFindings } from './dead-files.js';
 import { importCycleFindings } from './import-cycles.js';
+import { importLimitFindings } from './import-limits.js';
 import { importFindings, readImportRules } from './import-rules.js';
 import { loadFindings } from './loaded-packages.js';
 import { nameFindings } from './name-rules.js';
@@ -168,6 +169,33 @@ describe('the search for loaded packages', () => {
       }),
     ).toEqual(['tools/launcher/plan.ts']);
   });
+});
+
+describe('an import limit', () => {
+  const sources = Object.entries({
+    'examples/a/main.ts':
+      "import 'tristate-shop/cache';\nimport '#generated/a.js';\nawait import('./later.js');\n",
+    'examples/a/later.ts': '1;\n',
+    'packages/cache/index.ts': "import type { A } from './types.js';\n",
+    'packages/cache/types.ts': "import './index.js';\nexport type A = 1;\n",
+  });
+  const judge = (entry: string, maxLines: number): string[] =>
+    messagesOf(
+      importLimitFindings(
+        sources.map(([file, text]) => parseSource(file, text)),
+        { entry, maxLines },
+      ),
+    );
+
+  it('counts each file of the static imports once, also those of types', () => {
+    expect(judge('examples/a/main.ts', 6)).toEqual([]);
+    expect(judge('examples/a/main.ts', 5)).toEqual([
+      expect.stringContaining('6 lines (examples/a 3, packages/cache 3)'),
+    ]);
+  });
+
+  it('rejects an entry that does not exist', () =>
+    expect(judge('examples/b/main.ts', 5)).toEqual([expect.stringContaining('does not exist')]));
 });
 
 describe('name rules', () => {

@@ -22,7 +22,7 @@ export const ways = {
 
 export type Way = keyof typeof ways;
 
-function pack(user: NewUser): string {
+export function pack(user: NewUser): string {
   const name = run('npm', ['pack', root, '--silent', '--pack-destination', user.home]).trim();
   user.takeHome();
   return path.join(user.home, name);

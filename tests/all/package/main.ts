@@ -14,6 +14,7 @@ import { takeOwnPorts } from '../../support/run/own-ports.js';
 import { ways, type Installation, type Way } from './installations.js';
 import { reflect } from '../../system/e2e/reflection.js';
 import { NewUser } from './new-user.js';
+import { checkOwnApplication } from './own-application.js';
 
 /** `npm run test:package`: what a user does after `npm install`, with a package that nobody may write to. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -25,11 +26,14 @@ export async function main(args: readonly string[]): Promise<void> {
         .default('tarball'),
     )
     .option('--all', 'install in each way')
+    .option('--application', "only run the guide's code in a Nest project of its own")
     .exitOverride()
-    .action(async ({ way, all }: { way: Way; all?: true }) => {
+    .action(async ({ way, all, application }: { way: Way; all?: true; application?: true }) => {
       await takeOwnPorts();
       const steps = new Steps();
-      for (const one of all ? (Object.keys(ways) as Way[]) : [way]) await checkWay(steps, one);
+      const chosen = all ? (Object.keys(ways) as Way[]) : [way];
+      for (const one of application ? [] : chosen) await checkWay(steps, one);
+      await checkOwnApplication(steps);
       steps.printCount();
     });
   await runProgram(program, args);

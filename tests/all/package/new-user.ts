@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -53,6 +53,15 @@ export class NewUser {
     });
     if (status === 0) return stdout;
     throw new Error(`${command} ${args.join(' ')}: ${error?.message ?? status}\n${stdout}${stderr}`);
+  }
+
+  /** Starts a program that the caller ends. */
+  start(command: string, args: string[], variables: Record<string, string>): ChildProcessWithoutNullStreams {
+    return spawn(command, args, {
+      cwd: this.folder,
+      env: { ...this.environment, ...variables },
+      ...(this.account && { uid: this.account.uid, gid: this.account.gid }),
+    });
   }
 
   remove(): void {

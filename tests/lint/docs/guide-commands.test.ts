@@ -16,6 +16,7 @@ const wholePages: Record<string, string> = {
   'tutorials/load-tester.md': 'tests/system/load/on-demand/tutorials.test.ts',
   'tutorials/developer.md': 'tests/all/cluster/tutorial-check.ts',
   'call-the-api.md': 'tests/system/e2e/call-the-api.test.ts',
+  'use-in-your-application.md': 'tests/all/package/own-application.ts',
 };
 
 /** Every other command counts as a change, so that a new kind of command cannot pass unnoticed. */

@@ -4,6 +4,17 @@ import type { ConnectionOptions } from 'node:tls';
 import { Redis, type RedisOptions } from 'ioredis';
 import { scripts, type Scripts } from './scripts.js';
 
+export interface RedisConfig {
+  /** With Sentinels, its host is the name under which they know the primary. */
+  readonly url: string;
+  /** HOST:PORT of each Sentinel. */
+  readonly sentinels?: readonly string[] | undefined;
+  /** Read for each connection, so that a new password needs no restart. */
+  readonly passwordFile?: string | undefined;
+  /** Certificate of the authority that has signed that of the server; a public one by default. */
+  readonly caFile?: string | undefined;
+}
+
 export type ScriptedRedis = Redis & Scripts;
 
 const connectTimeoutMs = 1_000;
@@ -77,11 +88,4 @@ const withoutBrackets = (host: string): string => host.replace(/^\[|\]$/g, '');
 function withServerName(tls: ConnectionOptions, url: URL): ConnectionOptions {
   const host = withoutBrackets(url.hostname);
   return { ...tls, ...(isIP(host) === 0 && { servername: host }) };
-}
-
-export interface RedisConfig {
-  readonly url: string;
-  readonly sentinels?: readonly string[] | undefined;
-  readonly passwordFile?: string | undefined;
-  readonly caFile?: string | undefined;
 }

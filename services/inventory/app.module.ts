@@ -12,6 +12,7 @@ import { ParticipantModule } from 'tristate-shop/participant';
 import { usesRest } from '#service-kit/config/transport-config.js';
 import { RestParticipantModule } from '#transactions/modules/rest-participant.module.js';
 import { InventoryModule, inventoryMigrations, RestPricesModule } from './inventory.module.js';
+import { hasRedis, productCacheModule } from './product-cache.module.js';
 
 @Module({
   imports: [
@@ -23,6 +24,7 @@ import { InventoryModule, inventoryMigrations, RestPricesModule } from './invent
     HeartbeatsModule.forRoot(),
     FaultsModule.forRoot(),
     ParticipantModule.forRoot(),
+    ...(hasRedis() ? [productCacheModule] : []),
     InventoryModule,
     ...(usesRest() ? [RestParticipantModule, RestPricesModule] : []),
   ],

@@ -1,22 +1,12 @@
-import {
-  Global,
-  Module,
-  Optional,
-  type OnApplicationShutdown,
-  type OnModuleDestroy,
-  type OnModuleInit,
-} from '@nestjs/common';
+import { Global, Module, Optional, type OnModuleInit } from '@nestjs/common';
+import { CacheService } from 'tristate-shop/cache';
 import { Audit, Participant, participantMigrations } from 'tristate-shop/participant';
-import { CachePerDatabase } from '#cache/cache-per-database.js';
-import { CacheStore } from '#cache/cache-store.js';
 import { PriceSource } from '#contract/inventory/price-source.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Logger } from '#service-kit/logging/logger.js';
-import { Metrics } from '#service-kit/metrics/metrics.js';
 import type { SchemaMigrations } from '#service-kit/process/schemas.js';
-import { optional, typedFactory } from '#service-kit/process/typed-factory.js';
-import { Settings } from '#service-kit/settings/settings.js';
+import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { serveInventory } from './api/inventory.grpc.js';
 import { ProductAdminController } from './api/product-admin.controller.js';
 import { inventoryPaths } from '#contract/inventory/openapi.js';
@@ -27,8 +17,6 @@ import { fillCatalogue } from './domain/fill-catalogue.js';
 import type { Product } from './domain/products.js';
 import { completeCatalogue } from './adapters/complete-catalogue.js';
 import { InventoryAudit } from './adapters/inventory-audit.js';
-import { newProductCache } from './adapters/product-cache.js';
-import { ProductSource } from './adapters/product-source.js';
 import { PostgresProducts } from './adapters/products.js';
 import { reserveStock } from './adapters/reserve-stock.js';
 import { createSearchIndexes } from './adapters/search-indexes.js';
@@ -45,28 +33,10 @@ import { createSearchIndexes } from './adapters/search-indexes.js';
     }),
     { provide: PriceSource, useExisting: PostgresProducts },
     { provide: InventoryConfig, useFactory: readInventoryConfig },
-    typedFactory({
-      provide: CacheStore,
-      inject: [InventoryConfig, Metrics, Logger],
-      useFactory: ({ redis }, metrics, logger) => redis && new CacheStore(redis, metrics, logger),
-    }),
-    typedFactory({
-      provide: CachePerDatabase,
-      inject: [InventoryConfig, ContextDatabases, optional(CacheStore), Metrics, Settings, Logger],
-      useFactory: ({ maxReplicaLagMs }, { inventory }, store, metrics, settings, logger) => {
-        if (store === undefined) return undefined;
-        const parts = { store, metrics, logger, protections: () => settings.cache };
-        const source = new ProductSource(inventory.reader, inventory.database);
-        return new CachePerDatabase(
-          (identity) => newProductCache(parts, source, maxReplicaLagMs, identity),
-          () => source.identity(),
-        );
-      },
-    }),
   ],
   exports: [PriceSource, PostgresProducts],
 })
-export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
+export class InventoryModule implements OnModuleInit {
   static readonly openApi = inventoryPaths;
 
   constructor(
@@ -76,8 +46,7 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     private readonly products: PostgresProducts,
     private readonly participant: Participant,
     private readonly audit: Audit,
-    @Optional() private readonly cache?: CachePerDatabase<Product>,
-    @Optional() private readonly cacheStore?: CacheStore,
+    @Optional() private readonly cache?: CacheService<Product>,
     @Optional() private readonly serviceServer?: ServiceServer,
   ) {}
 
@@ -85,8 +54,6 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     this.participant.register(reserveStock((skus) => void this.cache?.invalidate(skus)));
     this.audit.register('inventory', new InventoryAudit(this.databases.inventory.database));
     if (this.serviceServer !== undefined) serveInventory(this.serviceServer, this.products);
-    await this.cacheStore?.requireSupported();
-    await this.cache?.check();
     const fill = (): Promise<void> => fillCatalogue(this.products, this.cache, this.config.catalogueProducts);
     await completeCatalogue(fill, this.databases.inventory.database, this.logger);
     // Do not await the indexes. A prepared transaction may lock the table until this instance has started and resolved
@@ -94,15 +61,6 @@ export class InventoryModule implements OnModuleInit, OnModuleDestroy, OnApplica
     createSearchIndexes(this.databases.inventory.database, this.logger).catch((err: unknown) =>
       this.logger.warn({ err }, 'indexes are missing; the next start tries again'),
     );
-  }
-
-  onModuleDestroy(): void {
-    this.cache?.close();
-  }
-
-  /** The last requests read through the cache, and have ended now. */
-  onApplicationShutdown(): void {
-    this.cacheStore?.close();
   }
 }
 

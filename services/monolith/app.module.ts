@@ -13,6 +13,7 @@ import { StartPageModule } from '#service-kit/http/start-page.module.js';
 import { AccountModule } from '#services/account/account.module.js';
 import { ControlPlaneModule } from '#services/control-plane/control-plane.module.js';
 import { InventoryModule } from '#services/inventory/inventory.module.js';
+import { hasRedis, productCacheModule } from '#services/inventory/product-cache.module.js';
 import { OrderModule } from '#services/order/order.module.js';
 import { monolithMigrations } from './monolith.module.js';
 
@@ -31,6 +32,7 @@ import { monolithMigrations } from './monolith.module.js';
     HeartbeatsModule.forRoot(),
     ParticipantModule.forRoot(),
     CoordinatorClientModule.forRoot(),
+    ...(hasRedis() ? [productCacheModule] : []),
     StartPageModule,
     AccountModule,
     InventoryModule,

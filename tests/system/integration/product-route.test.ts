@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ParticipantModule } from 'tristate-shop/participant';
 import { Metrics } from 'tristate-shop/service';
 import { InventoryModule } from '#services/inventory/inventory.module.js';
+import { productCacheModule } from '#services/inventory/product-cache.module.js';
 import { waitUntil } from '../e2e/wait-until.js';
 import { createServiceForTest } from './service-for-test.js';
 import { migrateParticipant, newPostgresForTest } from './postgres-for-test.js';
@@ -15,7 +16,7 @@ beforeAll(async () => {
   redis = await newRedisForTest();
   const database = await newPostgresForTest().create('product_route');
   await migrateParticipant(database, 'inventory', 'services/inventory/adapters/migrations');
-  const imports = [ParticipantModule.forRoot(), InventoryModule];
+  const imports = [ParticipantModule.forRoot(), productCacheModule, InventoryModule];
   app = await createServiceForTest(database, imports, { TRISTATE_REDIS_URL: redis.url });
   app.useGlobalGuards({
     canActivate(context) {

@@ -31,6 +31,7 @@ stage:
 #   canary            a second version beside it: {program, image, replicas: 1, percent: 10}
 # A service of your own needs a program, and can also have:
 #   orderBranch       its action that becomes a branch of every order
+#   orderBranchPosition  sorts the added branches: lower numbers run first, equal ones alphabetically; by default 0
 #   env               its environment variables, such as {PAGE_SIZE: 20}
 #   secretEnv         names of its secret variables: from the shell or .env, or from the Secret FULLNAME-NAME-env
 #   timeoutMs         longest silence before or within a response; by default orders.deadlineMs + 4000

@@ -12,6 +12,8 @@ export interface Declaration {
   readonly participant?: boolean | undefined;
   /** Its action that becomes a branch of every order. The branches of the built-in services are in the order's code. */
   readonly orderBranch?: string | undefined;
+  /** Sorts the added branches of an order: lower numbers run first, and equal numbers in alphabetical order. Default: 0. */
+  readonly orderBranchPosition?: number | undefined;
   /** The longest silence of an added service that nginx waits for, before or within a response. */
   readonly timeoutMs?: number | undefined;
 }
@@ -33,6 +35,7 @@ export const declarationsSchema = z
       calls: z.array(z.string()).optional(),
       participant: z.boolean().optional(),
       orderBranch: z.string().min(1).optional(),
+      orderBranchPosition: z.int().optional(),
       timeoutMs: z.int().positive().optional(),
     }),
   )
@@ -91,13 +94,18 @@ export function declaredLinks(
     .filter((link) => link.every((end) => present.has(end)));
 }
 
-/** Actions by service. */
+/** Actions by service. The branches run in the order of the keys. */
 export type AddedBranches = Readonly<Record<ServiceName, string>>;
 
 /** The branches that an order gets besides its own three; undefined if there are none. */
 export function addedBranchesOf(declarations: Declarations): AddedBranches | undefined {
-  const added = Object.entries(declarations).flatMap(([service, { orderBranch }]) =>
-    orderBranch === undefined ? [] : [[service, orderBranch] as const],
-  );
+  const positionOf = (service: ServiceName): number => declarations[service]?.orderBranchPosition ?? 0;
+  const added = Object.keys(declarations)
+    .sort()
+    .sort((left, right) => positionOf(left) - positionOf(right))
+    .flatMap((service) => {
+      const action = declarations[service]?.orderBranch;
+      return action === undefined ? [] : [[service, action] as const];
+    });
   return added.length === 0 ? undefined : Object.fromEntries(added);
 }

@@ -13,6 +13,8 @@ import { isSessionLost, SessionClient } from './session-client.js';
 export interface NewOrder {
   readonly items: ReadonlyArray<{ readonly sku: string; readonly quantity: number }>;
   readonly protocol?: string | undefined;
+  /** Input for added services, by the name of the service. */
+  readonly data?: Readonly<Record<string, unknown>> | undefined;
 }
 
 export interface NewTransfer {

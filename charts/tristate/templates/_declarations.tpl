@@ -5,7 +5,7 @@
 {{- $declarations := dict -}}
 {{- range $service, $values := .Values.services -}}
 {{- if or (not (include "tristate.isAdded" $service)) (gt (int $values.replicas) 0) -}}
-{{- $_ := set $declarations $service (pick $values "routes" "calls" "participant" "orderBranch" "timeoutMs") -}}
+{{- $_ := set $declarations $service (pick $values "routes" "calls" "participant" "orderBranch" "orderBranchPosition" "timeoutMs") -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $declarations -}}

@@ -6,7 +6,7 @@ import { bookShipment } from './book-shipment.js';
 
 const ofAccount = {
   name: 'shipments-of-account',
-  text: 'SELECT size, status FROM shipping.shipments WHERE account_id = $1 ORDER BY status',
+  text: 'SELECT size, address, status FROM shipping.shipments WHERE account_id = $1 ORDER BY status',
 };
 
 it('books one shipment, however often and in whatever order the messages arrive', async () => {
@@ -15,7 +15,8 @@ it('books one shipment, however often and in whatever order the messages arrive'
     migrations: 'examples/shipping/adapters/migrations',
     arrange(sql) {
       const accountId = randomUUID();
-      const payload = { accountId, items: [{ sku: 'TEA', quantity: 2, priceMinor: 300 }], totalMinor: 600 };
+      const items = [{ sku: 'TEA', quantity: 2, priceMinor: 300 }];
+      const payload = { accountId, items, totalMinor: 600, data: { address: '1 Main St' } };
       return { payload, observe: () => sql.run(ofAccount, [accountId]) };
     },
   });

@@ -1,8 +1,15 @@
+import { z } from 'zod';
 import { orderAction, type OrderPayload } from '#contract/order/order-action.js';
 import { refuse, type HandlerDefinition, type Step } from '#transactions/participant/define-handler.js';
 import { parcelFor, type Shipment } from '../domain/shipment.js';
 
-const insert = { name: 'shipment-insert', text: 'INSERT INTO shipping.shipments VALUES ($1, $2, $3, $4)' };
+const delivery = z.strictObject({ address: z.string().trim().min(1).max(200) });
+type Order = OrderPayload<z.infer<typeof delivery>>;
+
+const insert = {
+  name: 'shipment-insert',
+  text: 'INSERT INTO shipping.shipments VALUES ($1, $2, $3, $4, $5)',
+};
 const book = {
   name: 'shipment-book',
   text: `UPDATE shipping.shipments SET status = 'BOOKED' WHERE order_id = $1`,
@@ -10,18 +17,18 @@ const book = {
 const remove = { name: 'shipment-remove', text: 'DELETE FROM shipping.shipments WHERE order_id = $1' };
 
 /** The gid of the transaction is the id of the order. */
-function insertAs(status: Shipment['status']): Step<OrderPayload> {
-  return async (sql, { accountId, items }, { gid }) => {
+function insertAs(status: Shipment['status']): Step<Order> {
+  return async (sql, { accountId, items, data }, { gid }) => {
     const size = parcelFor(items);
     if (size === undefined) return refuse('parcel-too-large');
-    return sql.run(insert, [gid, accountId, size, status]);
+    return sql.run(insert, [gid, accountId, size, status, data?.address ?? null]);
   };
 }
 
-const removeShipment: Step<OrderPayload> = (sql, _order, { gid }) => sql.run(remove, [gid]);
+const removeShipment: Step<Order> = (sql, _order, { gid }) => sql.run(remove, [gid]);
 
-export const bookShipment: HandlerDefinition<OrderPayload> = {
-  action: orderAction('shipping', 'bookShipment'),
+export const bookShipment: HandlerDefinition<Order> = {
+  action: orderAction('shipping', 'bookShipment', delivery),
   schema: 'shipping',
   apply: insertAs('BOOKED'),
   compensate: removeShipment,

@@ -7,7 +7,7 @@ import type { Shipment } from '../domain/shipment.js';
 const ofOrder: Statement<Shipment> = {
   name: 'shipment-of-order',
   text: `
-    SELECT order_id AS "orderId", account_id AS "accountId", size, status
+    SELECT order_id AS "orderId", account_id AS "accountId", size, address, status
     FROM shipping.shipments WHERE order_id = $1`,
 };
 

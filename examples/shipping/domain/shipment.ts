@@ -4,6 +4,8 @@ export interface Shipment {
   readonly orderId: string;
   readonly accountId: string;
   readonly size: ParcelSize;
+  /** Null if the order names none. */
+  readonly address: string | null;
   /** RESERVED only under TCC, until the order is decided. */
   readonly status: 'RESERVED' | 'BOOKED';
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { protocolNames } from '../choices.js';
 import { skuSchema } from '../inventory/schemas.js';
+import { orderDataSchema } from './order-data.js';
 
 const maxItems = 100;
 const maxQuantity = 1_000;
@@ -37,6 +38,7 @@ export const newOrderSchema = z
         description: `One of ${protocolNames.join(', ')}. By default, 3pc and none need the admin token.`,
         example: 'saga',
       }),
+    data: orderDataSchema.optional(),
   })
   .meta({ id: 'NewOrder' });
 

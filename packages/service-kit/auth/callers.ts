@@ -21,9 +21,11 @@ function rulesOf(declarations: Declarations): Rule[] {
   const applications = Object.keys(declarations).filter(isApplication);
   return [
     ['/tristate.participant.v1.Participant/Exchange', ['coordinator']],
+    ['/tristate.participant.v1.Participant/CheckPayload', ['coordinator']],
     // Served only without a coordinator.
     ['/tristate.participant.v1.Participant/Execute', ['order']],
     ['/tristate.coordinator.v1.Coordinator/Execute', declaredCallers('coordinator')],
+    ['/tristate.coordinator.v1.Coordinator/CheckPayload', ['order']],
     ['/tristate.coordinator.v1.Coordinator/ReadLog', ['control-plane']],
     ['/tristate.coordinator.v1.Coordinator/Repair', ['control-plane']],
     ['/tristate.failover.v1.Failover/', ['database-failover']],

@@ -1,9 +1,11 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   CoordinatorService,
   ExecuteReply_Outcome as Outcome,
   type ExecuteReply,
   type ExecuteRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
+import type { Branch, PayloadCheck } from '#generated/tristate/transaction/v1/transaction.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { ServiceClients } from '#service-kit/calls/service-clients.js';
 import { inBatches } from '#service-kit/grpc/batches.js';
@@ -42,6 +44,9 @@ interface Call {
 /** Maximum number of calls that wait for a coordinator. Others end at once. */
 const maxUnsent = 1_024;
 
+/** The pause before the check of a payload is repeated, as during a takeover. */
+const checkAgainAfterMs = 250;
+
 interface ChannelsParts {
   readonly clients: ServiceClients;
   /** Addresses of all coordinators. Only the active one accepts streams. */
@@ -76,6 +81,20 @@ export class CoordinatorChannels {
       elapsed(),
     );
     return result;
+  }
+
+  /** Asks the active coordinator to have a payload validated. Undefined without a result by `deadlineAtMs`. */
+  async checkPayload(branch: Branch, deadlineAtMs: number): Promise<PayloadCheck | undefined> {
+    const { clients, addresses } = this.parts;
+    for (;;) {
+      const address = addresses.find((_, index) => this.channels[index] === this.active);
+      if (address !== undefined) {
+        const result = await clients.ask({ address }, CoordinatorService.checkPayload, branch, deadlineAtMs);
+        if (result.outcome === 'success') return result.reply;
+      }
+      if (Date.now() + checkAgainAfterMs >= deadlineAtMs) return undefined;
+      await sleep(checkAgainAfterMs);
+    }
   }
 
   close(): void {

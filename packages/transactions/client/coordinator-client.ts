@@ -1,5 +1,6 @@
 import type { Provider } from '@nestjs/common';
 import { ExecuteReply_Outcome as WireOutcome } from '#generated/tristate/coordinator/v1/coordinator.js';
+import type { FieldError } from '#contract/errors/problem.js';
 import { noteReportedPosition } from '#database/consistency/reported-position.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 import type { Outcome } from '#protocols/commit/messages.js';
@@ -41,7 +42,7 @@ export type TransactionResult = Outcome | { readonly outcome: 'unknown' };
  */
 export class CoordinatorClient {
   constructor(
-    private readonly channels: Pick<CoordinatorChannels, 'execute' | 'close'>,
+    private readonly channels: Pick<CoordinatorChannels, 'execute' | 'checkPayload' | 'close'>,
     readonly logger: Log,
   ) {}
 
@@ -66,6 +67,11 @@ export class CoordinatorClient {
     if (outcome === WireOutcome.UNAVAILABLE)
       this.logger.warn({ gid }, 'the coordinator waits for a participant, and has not begun the transaction');
     return { outcome: 'unknown' };
+  }
+
+  /** Returns the errors that the participant's schema finds in a payload. Undefined without a result by `deadlineAtMs`. */
+  async checkPayload(branch: Branch, deadlineAtMs: number): Promise<readonly FieldError[] | undefined> {
+    return (await this.channels.checkPayload(toWire(branch), deadlineAtMs))?.errors;
   }
 
   beforeApplicationShutdown(): void {

@@ -5,6 +5,8 @@ import {
   type BranchRequest,
   type ParticipantServer,
 } from '#generated/tristate/participant/v1/participant.js';
+import type { Branch as WireBranch, PayloadCheck } from '#generated/tristate/transaction/v1/transaction.js';
+import { fieldErrorsOf } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '#database/postgres/database.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
@@ -14,6 +16,7 @@ import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { Trace } from '#service-kit/trace/trace.js';
+import { fromWire } from '../branches/formats.js';
 import { validMessage } from './branch-message.js';
 import type { Participant } from './participant.js';
 import { executeBranch } from './single-branches.js';
@@ -37,9 +40,22 @@ export async function serveParticipant(
     participant.noteCoordinatorConnected();
     endpoint.push(BranchReply.create({ actions: participant.actions }));
   };
-  const implementation: ParticipantServer = { exchange, execute };
+  const checkPayload = unary(async (branch: WireBranch) => validatePayload(participant, branch, logger));
+  const implementation: ParticipantServer = { exchange, execute, checkPayload };
   server.add(ParticipantService, implementation, endpoint);
   await untilReachable(() => participant.start((reply) => endpoint.push(reply)), logger);
+}
+
+function validatePayload(participant: Participant, wire: WireBranch, logger: Logger): PayloadCheck {
+  const { action = '', payload } = fromWire(wire) ?? {};
+  if (!participant.has(action)) throw new Problem('unknown-action');
+  try {
+    const { error } = participant.handler(action).action.payload.safeParse(payload);
+    return { errors: fieldErrorsOf(error?.issues ?? []) };
+  } catch (error) {
+    logger.error({ err: error, action }, 'the schema of an action has thrown an error');
+    throw error;
+  }
 }
 
 interface BranchesParts {
@@ -50,7 +66,7 @@ interface BranchesParts {
 
 /** Serves the branches of a participant one by one, in stages without a coordinator. */
 export function serveSingleBranches(server: ServiceServer, parts: BranchesParts): void {
-  const implementation: Omit<ParticipantServer, 'exchange'> = {
+  const implementation: Pick<ParticipantServer, 'execute'> = {
     execute: unary<BranchRequest, BranchReply>(
       withRequestFaults(async (request) => {
         const { gid, branch, code, sender, sentAtUs } = request;

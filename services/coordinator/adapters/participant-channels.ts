@@ -5,6 +5,7 @@ import {
   Phase as WirePhase,
   type BranchReply,
 } from '#generated/tristate/participant/v1/participant.js';
+import type { FieldError } from '#contract/errors/problem.js';
 import { confirmOrderAction, debitAccountAction, reserveStockAction } from '#contract/order/actions.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
@@ -91,6 +92,9 @@ const orderActions = [reserveStockAction, debitAccountAction, confirmOrderAction
 /** How long `ready` waits for the streams. It is short, so that participants that are down do not delay a takeover. */
 const readyWithinMs = 250;
 
+/** The caller's deadline may end the check of a payload earlier. */
+const checkWithinMs = 1_000;
+
 /**
  * The coordinator's streams to the participants, one stream for each instance. The load-balancing strategy picks a
  * stream for each message. A message is lost if no stream is open or if its stream breaks; the commit protocols retry
@@ -126,6 +130,19 @@ export class ParticipantChannels implements BranchSender {
       return { code: 'unavailable', detail: `no instance of ${participant} has announced its actions` };
     const detail = `${participant} has no action ${action}, only ${[...new Set(known)].join(', ')}`;
     return { code: 'unknown-action', detail };
+  }
+
+  /** Returns the errors that the participant's schema finds in a payload, or undefined if no instance responds. */
+  async checkPayload(branch: Branch): Promise<readonly FieldError[] | undefined> {
+    if (this.whyUndeliverable(branch) !== undefined) return undefined;
+    const result = await this.parts.clients.ask(
+      branch.participant,
+      ParticipantService.checkPayload,
+      toWire(branch),
+      Date.now() + checkWithinMs,
+      { idempotent: true, key: branch.routingKey, firstTryShare: 0.5 },
+    );
+    return result.outcome === 'success' ? result.reply.errors : undefined;
   }
 
   send(message: BranchMessage): Promise<void> | undefined {

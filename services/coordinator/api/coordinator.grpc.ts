@@ -10,6 +10,7 @@ import {
   type RepairReply,
   type RepairRequest,
 } from '#generated/tristate/coordinator/v1/coordinator.js';
+import type { Branch as WireBranch, PayloadCheck } from '#generated/tristate/transaction/v1/transaction.js';
 import { gidPattern, maxBranchesPerTransaction as maxBranches } from '#transactions/branches/branch.js';
 import { fromWire, protocolOfWire, toWireIntent } from '#transactions/branches/formats.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';
@@ -66,6 +67,7 @@ export function serveCoordinator(parts: ServerParts): StreamEndpoint<ExecuteRequ
   endpoint.suspend();
   const implementation: CoordinatorServer = {
     execute: (stream) => endpoint.accept(stream),
+    checkPayload: unary((request: WireBranch) => checkPayload(parts, request)),
     readLog: unary((request: ReadLogRequest) => readLog(parts, request)),
     repair: unary((request: RepairRequest) => repair(parts, request)),
   };
@@ -147,6 +149,16 @@ async function execute(
     positions: outcome.outcome === WireOutcome.COMMITTED ? reported : [],
   };
   return copies === 1 ? reply : [reply, reply];
+}
+
+async function checkPayload({ coordinator }: ServerParts, wire: WireBranch): Promise<PayloadCheck> {
+  const branch = fromWire(wire);
+  if (branch?.payload === undefined)
+    throw new Problem('validation-failed', 'The branch needs an action and a payload');
+  const errors = await coordinator.checkPayload(branch);
+  if (errors === undefined)
+    throw new Problem('upstream-unavailable', `${branch.participant} has not checked the payload`);
+  return { errors: [...errors] };
 }
 
 async function readLog(parts: ServerParts, { gid }: ReadLogRequest): Promise<ReadLogReply> {

@@ -1,3 +1,4 @@
+import type { FieldError } from '#contract/errors/problem.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
 import type { Branch } from '#transactions/branches/branch.js';
 import { defectOf } from '#transactions/branches/formats.js';
@@ -35,6 +36,7 @@ export interface Term {
   readonly channels: {
     ready(): Promise<void>;
     whyUndeliverable(branch: Branch): Undeliverable | undefined;
+    checkPayload(branch: Branch): Promise<readonly FieldError[] | undefined>;
     close(): void;
   };
 }
@@ -176,6 +178,11 @@ export class ActiveCoordinator {
       void term.log.passEnded();
       this.passEndedLater(term);
     });
+  }
+
+  /** Returns the errors in a payload. Undefined if this process is a standby, or the participant does not respond. */
+  async checkPayload(branch: Branch): Promise<readonly FieldError[] | undefined> {
+    return this.term?.channels.checkPayload(branch);
   }
 
   /** Repairs a diverged transaction. Returns `standby` if this process is not the active coordinator. */

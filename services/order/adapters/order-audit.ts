@@ -24,6 +24,7 @@ import { toWireIntent } from '#transactions/branches/formats.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
 import { branchesOf } from '../domain/branches.js';
 import { isCoordinated, type Order } from '../domain/orders.js';
+import { fromAddedBranchesRow, selectAddedBranches, type AddedBranchesRow } from './added-branches-row.js';
 import { OrderRecords } from './order-records.js';
 
 const gids = 'SELECT id AS gid FROM orders.orders';
@@ -94,11 +95,11 @@ const wrongTotals: Statement<{ ids: string[] | null; count: number }> = {
     END`,
 };
 
-const pricedOrder: Statement<Order> = {
+const pricedOrder: Statement<Order & { added: AddedBranchesRow | null }> = {
   name: 'order-to-repair',
   text: `
     SELECT status, protocol, account_id AS "accountId", items, total_minor AS "totalMinor",
-           (SELECT actions FROM orders.added_branches WHERE order_id = id) AS "addedBranches"
+           ${selectAddedBranches} AS added
     FROM orders.orders WHERE id = $1 AND total_minor IS NOT NULL`,
 };
 
@@ -149,7 +150,8 @@ export class OrderAudit implements AuditSource {
     if (order === undefined) return { isMismatched: false };
     // An order of an earlier stage has applied its branches one after the other, as a saga does.
     const protocol = isCoordinated(order.protocol) ? order.protocol : 'saga';
-    const intent = toWireIntent(order.status, { protocol, branches: branchesOf(order) });
+    const branches = branchesOf({ ...order, ...fromAddedBranchesRow(order.added) });
+    const intent = toWireIntent(order.status, { protocol, branches });
     return { intent, isMismatched: false, doubt: doubtAbout(order) };
   }
 

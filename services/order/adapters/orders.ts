@@ -1,7 +1,6 @@
 import { acknowledgesNothing, anyRow, xminOfRows } from '#database/postgres/sql.js';
 import { olderThan } from '#database/postgres/older-than.js';
 import { commitProtocols } from '#protocols/commit/catalogue.js';
-import type { AddedBranches } from '#contract/declarations.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import type { Sql, Statement } from '#database/postgres/database.js';
@@ -14,6 +13,12 @@ import type {
   OrderStatus,
   PricedItem,
 } from '../domain/orders.js';
+import {
+  fromAddedBranchesRow,
+  selectAddedBranches,
+  toAddedBranchesRow,
+  type AddedBranchesRow,
+} from './added-branches-row.js';
 
 interface OrderRow {
   id: string;
@@ -25,7 +30,7 @@ interface OrderRow {
   items: OrderItem[];
   total_minor: number | null;
   created_at: Date;
-  added_branches: AddedBranches | null;
+  added_branches: AddedBranchesRow | null;
 }
 
 /**
@@ -65,14 +70,14 @@ const markUnacknowledged = (orders: string): string => `
     INSERT INTO orders.unacknowledged (order_id)
     SELECT id FROM ${orders} WHERE total_minor IS NOT NULL AND protocol IN ('${parallelProtocols.join("', '")}')`;
 
-/** Also writes the rows that annotate the orders. $11 has the added branches by the id of their order. */
+/** Also writes the rows that annotate the orders. $11 has each `AddedBranchesRow` by the id of its order. */
 const insertAnnotated: Statement<{ id: string }> = {
   name: 'order-insert-annotated',
   text: `
     WITH inserted (id_text, id, protocol, total_minor) AS (${insert.text}, id, protocol, total_minor),
     noted AS (
-      INSERT INTO orders.added_branches (order_id, actions)
-      SELECT id, value FROM inserted JOIN jsonb_each($11) ON key = id_text
+      INSERT INTO orders.added_branches (order_id, actions, details)
+      SELECT id, value -> 'actions', value -> 'details' FROM inserted JOIN jsonb_each($11) ON key = id_text
     ),
     marked AS (${markUnacknowledged('inserted')})
     SELECT id_text AS id FROM inserted`,
@@ -83,7 +88,7 @@ const insertAnnotated: Statement<{ id: string }> = {
 const reportedOrders = `
     SELECT id, account_id, request_hash, protocol, items, total_minor, created_at, orders.xmin,
       CASE WHEN is_open THEN 'PENDING' ELSE status END AS status, CASE WHEN NOT is_open THEN code END AS code,
-      CASE WHEN is_open THEN (SELECT actions FROM orders.added_branches WHERE order_id = id) END AS added_branches
+      CASE WHEN is_open THEN ${selectAddedBranches} END AS added_branches
     FROM orders.orders,
       LATERAL (SELECT status = 'PENDING' OR (SELECT true FROM orders.unacknowledged WHERE order_id = id) IS TRUE AS is_open OFFSET 0) AS state`;
 const byKey: Statement<OrderRow> = {
@@ -174,9 +179,10 @@ export async function insertOrders(
   sql: Sql,
   orders: readonly NewOrder[],
 ): Promise<readonly ('added' | 'duplicate')[]> {
-  const branches = orders.flatMap(({ id, addedBranches }) =>
-    addedBranches ? [[id, addedBranches] as const] : [],
-  );
+  const branches = orders.flatMap((order) => {
+    const row = toAddedBranchesRow(order);
+    return row === undefined ? [] : [[order.id, row] as const];
+  });
   const isAnnotated = branches.length > 0 || orders.some(endsInParallel);
   const rows = await sql
     .run(isAnnotated ? insertAnnotated : insert, [
@@ -267,6 +273,6 @@ function toOrder(row: OrderRow): Order {
     totalMinor: row.total_minor,
     ...(row.code === null ? {} : { code: row.code }),
     createdAt: row.created_at.toISOString(),
-    ...(row.added_branches && { addedBranches: row.added_branches }),
+    ...fromAddedBranchesRow(row.added_branches),
   };
 }

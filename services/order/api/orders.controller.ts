@@ -14,6 +14,7 @@ import {
   protocolNotAllowed,
   threeStates,
 } from '#transactions/client/three-states.js';
+import type { DataRefusal } from '../domain/check-data.js';
 import { Orders, type Order } from '../domain/orders.js';
 import { PlaceOrder } from '../domain/place-order.js';
 import { newOrderSchema, orderIdSchema, type orderSchema } from '#contract/order/schemas.js';
@@ -52,6 +53,7 @@ export class OrdersController {
       ...chooseProtocol(body.protocol, defaultProtocol, allowsUnsafeProtocols),
       isDefaultProtocol: body.protocol === undefined,
       items: body.items,
+      data: body.data,
     };
     const placed = await this.admission.order(
       http.ticket,
@@ -60,6 +62,7 @@ export class OrdersController {
     );
     if (placed.result === 'not-allowed') throw protocolNotAllowed(request.protocol);
     if (placed.result === 'key-reused') throw new Problem('idempotency-key-reused');
+    if (placed.result === 'invalid-data' || placed.result === 'unchecked-data') throw problemOfData(placed);
     if (placed.result === 'overloaded')
       throw new Problem('too-many-orders', undefined, { retryAfterMs: placed.retryAfterMs });
     void reply.header('Location', `/api/orders/${placed.order.id}`);
@@ -86,6 +89,17 @@ export class OrdersController {
       throw new Problem('forbidden', 'This order belongs to another customer');
     return toView(order);
   }
+}
+
+function problemOfData(refusal: DataRefusal): Problem {
+  if (refusal.result === 'unchecked-data')
+    return new Problem(
+      'upstream-unavailable',
+      `The data for ${refusal.service} could not be checked, so this request has placed no order. Retry with the same key.`,
+    );
+  const { errors } = refusal;
+  const detail = errors.map(({ field, message }) => `${field}: ${message}`).join('; ');
+  return new Problem('validation-failed', detail, { errors });
 }
 
 function toView({ id, status, protocol, items, totalMinor, code, createdAt }: Order): OrderView {

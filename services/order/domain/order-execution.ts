@@ -1,5 +1,7 @@
 import type { AddedBranches } from '#contract/declarations.js';
+import type { FieldError } from '#contract/errors/problem.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
+import type { Branch } from '#transactions/branches/branch.js';
 import type { NewOrder, Order, PricedItem } from './orders.js';
 
 /** A new order with known prices. */
@@ -28,6 +30,11 @@ export type ExecutionResult =
 export abstract class OrderExecution {
   /** The branches that added services have in each new order; undefined if there are none. */
   abstract readonly addedBranches?: AddedBranches | undefined;
+  /**
+   * Returns the errors that an added service finds in the payload of its branch, or undefined if it does not respond.
+   * Absent in stages without added branches.
+   */
+  abstract checkPayload?(branch: Branch, deadlineAtMs: number): Promise<readonly FieldError[] | undefined>;
   /** The protocol that is stored with an order, if the client requests `asked`. */
   abstract protocolOf(asked: CommitProtocolName): Order['protocol'];
   /** Stores the order and executes it. `deadlineAtMs`: epoch milliseconds. */

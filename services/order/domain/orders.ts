@@ -1,4 +1,5 @@
 import type { AddedBranches } from '#contract/declarations.js';
+import type { OrderData } from '#contract/order/order-data.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
 
 export type OrderStatus = 'PENDING' | 'CONFIRMED' | 'REJECTED';
@@ -44,6 +45,8 @@ export interface Order {
   readonly createdAt: string;
   /** Stored with the order, so that it is resumed with the same branches. Only read while it is PENDING. */
   readonly addedBranches?: AddedBranches;
+  /** Absent unless it has an entry. Stored and read like `addedBranches`. */
+  readonly data?: OrderData;
 }
 
 export interface NewOrder extends Order {

@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
 import { protocolNames } from '#contract/choices.js';
+import type { OrderData } from '#contract/order/order-data.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
+import { checkData, type DataRefusal } from './check-data.js';
 import { overloadRetryMs, type ExecutionResult, type OrderExecution } from './order-execution.js';
 import { newOrderId } from './order-shards.js';
 import type { NewOrder, Order, OrderStatus, Orders, PricedItem, RequestedItem } from './orders.js';
@@ -15,6 +17,7 @@ export interface PlaceOrderRequest {
   /** True if the client may repeat an order with this protocol, but may not begin one. */
   readonly isRetryOnly?: boolean;
   readonly items: readonly RequestedItem[];
+  readonly data?: OrderData | undefined;
 }
 
 export type PlaceOrderResult =
@@ -25,10 +28,14 @@ export type PlaceOrderResult =
   /** The key belongs to a different request. */
   | { result: 'key-reused' }
   /** No effect. The client may use the key again. */
-  | { result: 'overloaded'; retryAfterMs: number };
+  | { result: 'overloaded'; retryAfterMs: number }
+  /** No effect: the key is new, and its data is not accepted. */
+  | DataRefusal;
 
 /** Share of the order's time for reading the prices. */
 const quoteShare = 0.5;
+/** Share of the order's time for reading the prices and checking the data together. */
+const checkShare = 0.75;
 
 /** Places an order: reads its prices, stores it under its idempotency key, and executes it. */
 export class PlaceOrder {
@@ -42,11 +49,15 @@ export class PlaceOrder {
 
   /** Responds by `deadlineAtMs` (epoch milliseconds), if necessary with a PENDING order. */
   async place(request: PlaceOrderRequest, deadlineAtMs: number): Promise<PlaceOrderResult> {
-    if (request.isRetryOnly === true) return this.repeat(request, deadlineAtMs);
+    if (request.isRetryOnly === true) return this.repeat(request, deadlineAtMs, { result: 'not-allowed' });
     const now = this.nowMs();
     const skus = request.items.map(({ sku }) => sku);
     const prices = await this.prices.quote(skus, now + (deadlineAtMs - now) * quoteShare);
     const order = this.newOrder(request);
+    const refusal =
+      order.data && (await checkData(order, this.execution, now + (deadlineAtMs - now) * checkShare));
+    // A retry gets the answer of its key, even if the service or its schema has changed since the first request.
+    if (refusal !== undefined) return this.repeat(request, deadlineAtMs, refusal);
     if (prices === 'unavailable') return this.record(order, request, deadlineAtMs);
 
     const items = priced(request.items, prices);
@@ -77,6 +88,7 @@ export class PlaceOrder {
       totalMinor: null,
       createdAt,
       ...(addedBranches !== undefined && { addedBranches }),
+      ...(hasEntries(request.data) && { data: request.data }),
     };
   }
 
@@ -91,10 +103,18 @@ export class PlaceOrder {
     return { result: 'placed', order };
   }
 
-  /** Response to a request with a used key: the same order, in its current state. */
-  private async repeat(request: PlaceOrderRequest, deadlineAtMs: number): Promise<PlaceOrderResult> {
+  /**
+   * Response to a request with a used key: the same order, in its current state.
+   *
+   * @param ofNewKey the response if no order has the key
+   */
+  private async repeat(
+    request: PlaceOrderRequest,
+    deadlineAtMs: number,
+    ofNewKey?: PlaceOrderResult,
+  ): Promise<PlaceOrderResult> {
     const found = await this.orders.byKey(request.accountId, request.idempotencyKey);
-    if (found === undefined && request.isRetryOnly === true) return { result: 'not-allowed' };
+    if (found === undefined && ofNewKey !== undefined) return ofNewKey;
     // A full coordinator has refused the order with this key in the meantime, which has released the key.
     if (found === undefined) return { result: 'overloaded', retryAfterMs: overloadRetryMs };
     const protocols = request.isDefaultProtocol === true ? protocolNames : [request.protocol];
@@ -136,8 +156,20 @@ function withOutcome(order: Order, result: ExecutionResult): Order {
   return result.outcome === 'rejected' ? { ...order, status, code: result.code } : { ...order, status };
 }
 
-/** Requests with equal content have equal hashes. */
-function hashOf({ protocol, items }: PlaceOrderRequest): string {
-  const canonical = JSON.stringify([protocol, items.map(({ sku, quantity }) => [sku, quantity])]);
+/** Requests with equal content have equal hashes. Stored orders have these hashes, so the format must not change. */
+function hashOf({ protocol, items, data }: PlaceOrderRequest): string {
+  const content = [protocol, items.map(({ sku, quantity }) => [sku, quantity])];
+  const canonical = hasEntries(data)
+    ? JSON.stringify([...content, data], withSortedKeys)
+    : JSON.stringify(content);
   return hash('sha256', canonical, 'base64url');
+}
+
+function withSortedKeys(_key: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)));
+}
+
+function hasEntries(data: OrderData | undefined): data is OrderData {
+  return data !== undefined && Object.keys(data).length > 0;
 }

@@ -1,8 +1,9 @@
-import type { Command } from 'commander';
+import { InvalidArgumentError, type Command } from 'commander';
 
 import { describePlaced } from '#client/describe-placed.js';
 import { Failure } from '#client/failure.js';
 import { listSkus } from '#client/products.js';
+import { orderDataSchema, type OrderData } from '#contract/order/order-data.js';
 import { findShop } from '../find-shop.js';
 import { openCustomer } from '../open-customer.js';
 import { addShopOptions, printJson, wholeNumber } from '../options.js';
@@ -15,7 +16,10 @@ interface OrderOptions extends OutcomeOptions {
   readonly concurrency: number;
   readonly sku?: readonly string[];
   readonly quantity: number;
+  readonly data?: OrderData;
 }
+
+const dataExample = `'{"shipping": {"address": "1 Main St"}}'`;
 
 export function addOrder(program: Command): void {
   const command = program
@@ -28,8 +32,29 @@ export function addOrder(program: Command): void {
     .option('--concurrency <number>', 'number of orders in flight', wholeNumber(1, 64), 4)
     .option('--user <owner>', 'seeded user who orders (default: alice; with --url a new customer)')
     .option('--sku <sku...>', 'products of each order (default: a random one)')
-    .option('--quantity <number>', 'quantity of each product', wholeNumber(1, 1_000_000), 1);
+    .option('--quantity <number>', 'quantity of each product', wholeNumber(1, 1_000_000), 1)
+    .option(
+      '--data <json>',
+      `input for added services, by their name, such as ${dataExample}; can be repeated`,
+      readData,
+    );
   addShopOptions(addOutcomeOptions(command, 'order')).action(order);
+}
+
+/** Adds the entries of one `--data` to those of the earlier options. */
+function readData(text: string, earlier: OrderData | undefined): OrderData {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    throw new InvalidArgumentError(`Enter JSON in single quotes, such as ${dataExample}.`);
+  }
+  const { data, error } = orderDataSchema.safeParse(json);
+  if (data !== undefined) return { ...earlier, ...data };
+  const [{ path = [], message = '' } = {}] = error.issues;
+  throw new InvalidArgumentError(
+    path.length === 0 ? `Enter an object, such as ${dataExample}.` : `${path.join('.')} ${message}.`,
+  );
 }
 
 async function order(options: OrderOptions): Promise<void> {
@@ -73,9 +98,9 @@ async function placeAll(
   return orders;
 }
 
-function newOrder({ sku, quantity, protocol }: OrderOptions, skus: readonly string[]): NewOrder {
+function newOrder({ sku, quantity, protocol, data }: OrderOptions, skus: readonly string[]): NewOrder {
   const chosen = sku ?? [skus[Math.floor(Math.random() * skus.length)] ?? ''];
-  return { items: chosen.map((one) => ({ sku: one, quantity })), protocol };
+  return { items: chosen.map((one) => ({ sku: one, quantity })), protocol, data };
 }
 
 function countOutcomes(orders: readonly PlacedOrder[]): Record<string, number> {

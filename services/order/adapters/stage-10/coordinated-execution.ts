@@ -1,4 +1,6 @@
 import type { AddedBranches } from '#contract/declarations.js';
+import type { FieldError } from '#contract/errors/problem.js';
+import type { Branch } from '#transactions/branches/branch.js';
 import { overloadedCode } from '#protocols/commit/messages.js';
 import type { BranchDatabase } from '#transactions/participant/branch-database.js';
 import { wallClock, type Clock } from '#transactions/runtime/clock.js';
@@ -28,7 +30,7 @@ export class CoordinatedExecution implements OrderExecution {
 
   constructor(
     database: BranchDatabase,
-    coordinator: CoordinatorClient,
+    private readonly coordinator: CoordinatorClient,
     clock: Clock = wallClock,
     readonly addedBranches?: AddedBranches,
   ) {
@@ -40,6 +42,10 @@ export class CoordinatedExecution implements OrderExecution {
 
   protocolOf(asked: CommitProtocolName): CommitProtocolName {
     return asked;
+  }
+
+  checkPayload(branch: Branch, deadlineAtMs: number): Promise<readonly FieldError[] | undefined> {
+    return this.coordinator.checkPayload(branch, deadlineAtMs);
   }
 
   place(order: PricedOrder, deadlineAtMs: number): Promise<ExecutionResult> {

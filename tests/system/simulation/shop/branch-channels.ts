@@ -67,6 +67,8 @@ export class BranchChannels implements BranchSender, RepairSender {
 
   whyUndeliverable: Term['channels']['whyUndeliverable'] = () => undefined;
 
+  checkPayload: Term['channels']['checkPayload'] = () => Promise.resolve([]);
+
   close(): void {
     this.isClosed = true;
   }

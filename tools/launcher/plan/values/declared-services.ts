@@ -27,10 +27,12 @@ export function addedServices({ services }: Services): Entry[] {
 /** The declarations that each process receives. _declarations.tpl has the same rule. */
 export function declarationsOf(values: Services): Declarations {
   return Object.fromEntries(
-    servicesOf(values).map(([name, { routes, calls, participant, orderBranch, timeoutMs }]) => [
-      name,
-      { routes, calls, participant, orderBranch, timeoutMs },
-    ]),
+    servicesOf(values).map(
+      ([name, { routes, calls, participant, orderBranch, orderBranchPosition, timeoutMs }]) => [
+        name,
+        { routes, calls, participant, orderBranch, orderBranchPosition, timeoutMs },
+      ],
+    ),
   );
 }
 

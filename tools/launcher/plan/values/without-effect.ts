@@ -56,7 +56,10 @@ const localValues: readonly (readonly [RegExp, Obstacle])[] = [
         ? 'this machine runs programs instead of images'
         : undefined,
   ],
-  [/^services\.[\w-]+\.(program|database|databasePoolSize|calls|participant|orderBranch)$/, none],
+  [
+    /^services\.[\w-]+\.(program|database|databasePoolSize|calls|participant|orderBranch|orderBranchPosition)$/,
+    none,
+  ],
   [/^services\.[\w-]+\.(env(\.\w+)?|secretEnv)$/, none],
   [/^extraEnv$/, () => 'this shop does not run in Kubernetes (services.NAME.env works everywhere)'],
   [/^services\.[\w-]+\.(routes|timeoutMs)$/, needsNginx],

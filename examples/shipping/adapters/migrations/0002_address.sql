@@ -1,0 +1,3 @@
+-- Up Migration
+
+ALTER TABLE shipping.shipments ADD COLUMN address text;

@@ -15,7 +15,7 @@ import { answersOk } from '../system/readiness.js';
 import { dataFolderOf, type StateFolder } from '../state/state-folder.js';
 import type { ProcessPlan } from '../supervisor/process-supervisor.js';
 import type { ServiceName, Values } from '../plan/topology.js';
-import { declarationsOf, fileOfProgram } from '../plan/values/declared-services.js';
+import { declarationsOf, fileOfProgram, projectOfProgram } from '../plan/values/declared-services.js';
 import { hasSlowLeases } from '../plan/values/plan-machines.js';
 import { redisPasswordPath } from './redis.js';
 
@@ -53,6 +53,7 @@ export const watchers: ReadonlySet<ServiceName> = new Set(['control-plane', 'dat
 
 export function planService(service: PlannedService, context: ServicesContext): ProcessPlan {
   const { node } = context.values;
+  const program = programOfInstance(service, context.values);
   return {
     name: service.name,
     kind: 'service',
@@ -65,10 +66,11 @@ export function planService(service: PlannedService, context: ServicesContext): 
       // A start fits into this size. While the heap grows to it, V8 would collect all of it three times.
       '--initial-old-space-size=48',
       ...inspectorArguments(service, context.services),
-      ...programArguments(fileOfProgram(programOfInstance(service, context.values))),
+      ...programArguments(fileOfProgram(program)),
     ],
     environment: serviceEnvironment(service, context),
-    workingFolder: context.state.path,
+    // A user's project finds its files, such as migrations, by relative paths.
+    workingFolder: projectOfProgram(program) ?? context.state.path,
     // All processes stop together. After SIGTERM a service would first wait until it has left all views.
     stopSignal: 'SIGINT',
     inBackground: !watchers.has(service.service),

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { existsSync, globSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 
 import type { Declarations } from '#contract/declarations.js';
 import { isBuiltIn, serviceNames, type ServiceName } from '#contract/service-names.js';
@@ -43,8 +43,21 @@ export function programOf(service: ServiceName, { services }: Services): string 
 
 /** Returns the JavaScript file that Node runs for the chart value `services.NAME.program`. */
 export function fileOfProgram(program: string): string {
-  if (/\.[cm]?js$/.test(program)) return resolve(repositoryRoot, program);
+  if (isJavaScriptFile(program)) return resolve(repositoryRoot, program);
   return join(repositoryRoot, 'dist/bundle/services', basename(program), 'main.js');
+}
+
+/** Returns the folder of the nearest package.json above a JavaScript file. Undefined for the other programs. */
+export function projectOfProgram(program: string): string | undefined {
+  if (!isJavaScriptFile(program)) return undefined;
+  const file = fileOfProgram(program);
+  for (let folder = dirname(file); folder !== dirname(folder); folder = dirname(folder))
+    if (existsSync(join(folder, 'package.json'))) return folder;
+  return dirname(file);
+}
+
+function isJavaScriptFile(program: string): boolean {
+  return /\.[cm]?js$/.test(program);
 }
 
 export function missingPrograms(values: Services): string[] {
@@ -54,12 +67,25 @@ export function missingPrograms(values: Services): string[] {
       { key: `services.${name}.program`, program: service.program },
       { key: `services.${name}.canary.program`, program: canaryOf(service)?.program },
     ]);
-  return named.flatMap(({ key, program }) =>
-    !program || existsSync(fileOfProgram(program))
-      ? []
-      : `${key} is ${program}, but ${fileOfProgram(program)} does not exist: ` +
-        'name a folder with a main.ts, or a JavaScript file',
-  );
+  return named.flatMap(({ key, program }) => {
+    const defect = program ? findDefectOfProgram(program) : undefined;
+    return defect === undefined ? [] : `${key} is ${program}, but ${defect}`;
+  });
+}
+
+function findDefectOfProgram(program: string): string | undefined {
+  const file = fileOfProgram(program);
+  if (isJavaScriptFile(program))
+    return existsSync(file) ? undefined : `${file} does not exist: build your project, or correct the path`;
+  // The file that Node runs depends only on the last segment, so the compiled folder must exist too.
+  const built = join(repositoryRoot, 'dist');
+  if (existsSync(file) && existsSync(join(built, program, 'main.js'))) return undefined;
+  const [other] = globSync(`{services,examples}/**/${basename(program)}/main.js`, { cwd: built });
+  const fix =
+    other === undefined || dirname(other) === program
+      ? 'name a folder with a main.ts, or a JavaScript file'
+      : `did you mean ${dirname(other)}?`;
+  return `${join(repositoryRoot, program, 'main.ts')} does not exist: ${fix}`;
 }
 
 export function servicesWithoutProgram(values: Services): ReturnType<typeof addedServices> {

@@ -8,11 +8,8 @@ import { afterAll, beforeAll, afterEach, describe, expect, test } from '@jest/gl
 import { waitFor } from '#client/wait-for.js';
 import { listProcesses } from '#launcher/system/process-table.js';
 import type { RunningProcess } from '#launcher/state/run-record.js';
-import {
-  restartDelayMs,
-  ProcessSupervisor,
-  type ProcessPlan,
-} from '#launcher/supervisor/process-supervisor.js';
+import { restartDelayMs } from '#launcher/supervisor/restart-delay.js';
+import { ProcessSupervisor, type ProcessPlan } from '#launcher/supervisor/process-supervisor.js';
 import { newTempFolder } from '../../support/run/temp-folder.js';
 
 const folder = newTempFolder();

@@ -1,6 +1,8 @@
 import { openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { devNull } from 'node:os';
 
+import { asText, findCauseOfEnd } from './cause-of-end.js';
+
 const tailLines = 15;
 export const rotateAtBytes = 16 * 1024 * 1024;
 
@@ -18,22 +20,14 @@ export function openLog(path: string): number {
   }
 }
 
-/** Last lines of a log for an error message; empty without a log. */
+/** Last lines of a log for an error message, with JSON lines as text; empty without a log. */
 export function logTail(path: string, offset = 0): string {
-  return linesOf(path, offset).slice(-tailLines).join('\n');
+  return linesOf(path, offset).slice(-tailLines).map(asText).join('\n');
 }
 
-/** The first fatal error of a service, Node, PostgreSQL or nginx. A stack trace often pushes it out of the last lines. */
-export function fatalMessage(path: string, offset: number): string | undefined {
-  for (const line of linesOf(path, offset)) {
-    // PostgreSQL also says FATAL when it only rejects or ends a session.
-    if (/the database system is|terminating connection|connection to client/.test(line)) continue;
-    const [, ofService] = /^\{"level":(?:60|"fatal").*?"message":("(?:\\.|[^"\\])*")/.exec(line) ?? [];
-    if (ofService !== undefined) return JSON.parse(ofService) as string;
-    const [, text] = /(?:FATAL(?: ERROR)?:|PANIC:|\[emerg\])\s+(.+)/.exec(line) ?? [];
-    if (text !== undefined) return text;
-  }
-  return undefined;
+/** As `findCauseOfEnd`, for a log from `offset`. */
+export function readCauseOfEnd(path: string, offset: number, hasCrashed: boolean): string | undefined {
+  return findCauseOfEnd(linesOf(path, offset), hasCrashed);
 }
 
 /** Returns the message of a service's last log line, if that line reports that a lock blocks a migration. */

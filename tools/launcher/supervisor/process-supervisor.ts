@@ -15,12 +15,15 @@ import { findProcess } from '../system/process-table.js';
 import { busyMachineAdvice } from './retry-set-up.js';
 import type { ProcessKind, RunningProcess } from '../state/run-record.js';
 import { BlockageWatch } from './blockage-watch.js';
+import { EndCauses } from './end-causes.js';
+import { firstBackoffMs, restartDelayMs } from './restart-delay.js';
 import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.js';
 
 export type { ProcessPlan, StartReason };
 
 interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath'> {
   logOffset: number;
+  readonly causes: EndCauses;
   plan: ProcessPlan;
   /** Aborted once the process is asked to stop. The process is never started again after that. */
   readonly stopping: AbortController;
@@ -54,13 +57,6 @@ const serverPollMs = 20;
 const servicePollMs = 60;
 
 const longLifeMs = 10_000;
-const firstBackoffMs = 200;
-const maxBackoffMs = 5_000;
-
-/** The first restart is immediate. The delay before the next ones begins with 0.2 s and doubles up to 5 s. */
-export function restartDelayMs(quickDeaths: number): number {
-  return quickDeaths <= 1 ? 0 : Math.min(firstBackoffMs * 2 ** (quickDeaths - 2), maxBackoffMs);
-}
 
 export interface SupervisorEvents {
   readonly onChange: (processes: readonly RunningProcess[]) => void;
@@ -84,7 +80,8 @@ export class ProcessSupervisor {
     private readonly events: SupervisorEvents,
   ) {
     this.stopTrimming = keepLogsShort(logsFolder, (path) => {
-      for (const entry of this.supervised.values()) if (entry.logPath === path) entry.logOffset = 0;
+      for (const entry of this.supervised.values())
+        if (entry.logPath === path) entry.logOffset = entry.causes.offset = 0;
     });
   }
 
@@ -230,6 +227,7 @@ export class ProcessSupervisor {
       step,
       logPath,
       logOffset: logOffset(logPath),
+      causes: new EndCauses(logPath),
       end: undefined,
       child: undefined,
       running: undefined,
@@ -289,6 +287,7 @@ export class ProcessSupervisor {
     } while (entry.holds.size > 0);
     entry.isKilled = false;
     if (this.closed || entry.stopping.signal.aborted) return;
+    entry.causes.noteStart();
     const log = openLog(entry.logPath);
     const child = spawn(plan.command, plan.args, {
       cwd: plan.workingFolder,
@@ -356,9 +355,10 @@ export class ProcessSupervisor {
     const delayMs = restartDelayMs(entry.quickDeaths);
     const when = delayMs === 0 ? 'now' : `in ${(delayMs / 1000).toFixed(1)} s`;
     const next = entry.holds.size > 0 ? 'is kept down' : `restarts ${when}`;
+    const cause = plan.kind === 'service' ? entry.causes.describe(how) : '';
     // `npm run dev` reports its own restarts.
     if (entry.wasReady && !(orderly && isUnderDev))
-      this.events.onLine(`! ${plan.name} ended (${how}), and ${next}`);
+      this.events.onLine(`! ${plan.name} ended (${how}), and ${next}${cause}`);
     this.restart(entry, 'died', delayMs);
   }
 
@@ -394,5 +394,6 @@ export class ProcessSupervisor {
 }
 
 async function describe({ plan, step, end, logPath, logOffset }: Supervised): Promise<UnreadyProcess> {
-  return { name: plan.name, step, end, logPath, logOffset, isWaiting: (await plan.isAlive?.()) ?? false };
+  const isWaiting = (await plan.isAlive?.()) ?? false;
+  return { name: plan.name, kind: plan.kind, step, end, logPath, logOffset, isWaiting };
 }

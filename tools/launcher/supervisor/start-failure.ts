@@ -1,9 +1,11 @@
 import { Failure } from '#client/failure.js';
-import { fatalMessage, logTail } from './process-log.js';
+import type { ProcessKind } from '../state/run-record.js';
+import { logTail, readCauseOfEnd } from './process-log.js';
 
 /** A process that is not ready when the start of the shop fails. */
 export interface UnreadyProcess {
   readonly name: string;
+  readonly kind: ProcessKind;
   /** Processes that start together have the same step. They may depend on those of earlier steps. */
   readonly step: number;
   /** Its first end, which is absent if it has been running since its start. */
@@ -21,8 +23,12 @@ export class StartFailure extends Failure {
     what: string,
     consequence = '',
   ) {
-    const { name, logPath, logOffset } = process;
-    const fatal = fatalMessage(logPath, logOffset);
+    const { name, kind, end, logPath, logOffset } = process;
+    const fatal = readCauseOfEnd(
+      logPath,
+      logOffset,
+      kind === 'service' && end?.how.startsWith('code') === true,
+    );
     const tail = logTail(logPath, logOffset);
     const lines = [
       `${name} ${what}${fatal === undefined ? '.' : `: ${fatal}`}`,

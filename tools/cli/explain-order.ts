@@ -9,6 +9,7 @@ import { traceOrder } from '#labs/shared/traced-order/trace-order.js';
 import { withCleanup } from '#shop-access/cleanup.js';
 import type { ControlClient } from '#client/control-client.js';
 import { describeTraceStep } from '#labs/shared/texts/trace-steps.js';
+import { readErrorsOf } from './reports/failing-branches.js';
 import { hasColour } from './status-line.js';
 import { stateArgument } from '#launcher/state/state-folder.js';
 
@@ -38,6 +39,7 @@ export async function explainOrder(
   if (explain && transaction === undefined && !json) {
     throw new Failure(`No ${noun} was recorded, so there are no events to draw: ${describeOrder(order)}`);
   }
+  const errors = await readErrorsOf(parts.control, transaction);
   if (json) {
     const { events = [], log = [] } = transaction ?? {};
     printJson({
@@ -45,6 +47,7 @@ export async function explainOrder(
       ...(explain && { events, log, holds: holdsOf(events) }),
       idleFaults,
       verdict,
+      failingBranches: errors.branches,
     });
   } else if (explain) {
     process.stdout.write(describeTracedOrder(performed, hasColour(), noun, stateArgument(state)));
@@ -52,10 +55,11 @@ export async function explainOrder(
     const lines = [
       describeOrder(order),
       ...describeIdleFaults(idleFaults, noun),
-      ...summarizeInvariants(verdict),
+      ...summarizeInvariants(verdict, errors.lines.length > 0),
     ];
     process.stdout.write(`${lines.join('\n')}\n`);
   }
+  if (!json) for (const line of errors.lines) process.stdout.write(`${line}\n`);
   process.exitCode = hasFailed(order) || !verdict.ok ? 1 : 0;
 }
 

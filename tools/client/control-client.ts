@@ -1,6 +1,7 @@
 import { z } from 'zod';
 
 import { repairDryRunSchema, repairSchema, transactionSchema } from '#contract/control/fault-schemas.js';
+import { failingBranchesSchema, type FailingBranch } from '#contract/control/failing-branches.js';
 import { topologySchema, verdictSchema, type Topology } from '#contract/control/schemas.js';
 import { problemSchema } from '#contract/errors/problem-schema.js';
 import type { Product } from '#contract/inventory/products.js';
@@ -57,6 +58,13 @@ export class ControlClient {
     const path = `/control/invariants?waitMs=${waitMs}${maxGids === undefined ? '' : `&maxGids=${maxGids}`}`;
     const call = { method: 'GET', path, timeoutMs: waitMs + 90_000 } as const;
     return this.admin.request(call, verdictSchema, 'The invariants could not be checked');
+  }
+
+  /** The errors of handlers that keep failing, or of those in one transaction. Show them only to operators. */
+  async failingBranches(gid?: string): Promise<FailingBranch[]> {
+    const path = `/control/failing-branches${gid === undefined ? '' : `?gid=${encodeURIComponent(gid)}`}`;
+    const failure = 'The errors of the branches could not be read';
+    return (await this.admin.request({ method: 'GET', path }, failingBranchesSchema, failure)).branches;
   }
 
   /** Makes every process report its events for this request. Waits a second for processes that are paused. */

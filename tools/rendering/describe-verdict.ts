@@ -7,7 +7,7 @@ import { formatMoney } from './money.js';
 import { sumsOfMoney } from './warning-text.js';
 
 /** A line for each invariant, and a summary. */
-export function listInvariants({ ok, laws }: Verdict): string[] {
+export function listInvariants({ ok, laws }: Verdict, hasFailingHandler = false): string[] {
   const lines = laws
     .map(withEuros)
     .map((invariant) =>
@@ -16,7 +16,10 @@ export function listInvariants({ ok, laws }: Verdict): string[] {
         : `✗ ${invariant.name}  ${describeViolation(invariant)}`,
     );
   const broken = laws.filter(({ ok: holds }) => !holds).length;
-  return [...lines, '', ok ? 'All invariants hold.' : `${broken} of ${laws.length} invariants are violated.`];
+  const holds = hasFailingHandler
+    ? 'No invariant is violated, but a handler keeps failing.'
+    : 'All invariants hold.';
+  return [...lines, '', ok ? holds : `${broken} of ${laws.length} invariants are violated.`];
 }
 
 /** The shop reports its sums of money in minor units. */
@@ -29,8 +32,13 @@ function withEuros(invariant: Verdict['laws'][number]): Verdict['laws'][number] 
     : invariant;
 }
 
-/** One line if all invariants hold, else a line for each violated one. */
-export function summarizeInvariants({ ok, laws }: Verdict): string[] {
+/**
+ * One line if all invariants hold, else a line for each violated one.
+ *
+ * @param hasFailingHandler true if a handler fails, which the invariants alone would hide
+ */
+export function summarizeInvariants({ ok, laws }: Verdict, hasFailingHandler = false): string[] {
+  if (ok && hasFailingHandler) return ['! no invariant is violated, but a handler fails'];
   if (ok) return [`✓ all ${laws.length} invariants hold`];
   return laws
     .filter((invariant) => !invariant.ok)

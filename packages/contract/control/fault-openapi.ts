@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { PathItems } from '../openapi/openapi.js';
+import { failingBranchesSchema } from './failing-branches.js';
 import {
   addedFaultSchema,
   auditEntrySchema,
@@ -118,6 +119,27 @@ const transactionPaths: PathItems = {
         },
       },
       problems: [...admin, 'validation-failed', 'unknown-transaction'],
+    },
+  },
+  '/control/failing-branches': {
+    get: {
+      summary: 'Show the errors of handlers that have failed repeatedly in the last 30 s',
+      admin: true,
+      parameters: [
+        {
+          name: 'gid',
+          in: 'query',
+          description: 'Show all remembered errors of this transaction instead',
+          schema: z.string(),
+        },
+      ],
+      answers: {
+        200: {
+          description: 'From the instances that respond within a second',
+          schema: failingBranchesSchema,
+        },
+      },
+      problems: [...admin, 'validation-failed'],
     },
   },
   '/control/repair-dry-runs': {

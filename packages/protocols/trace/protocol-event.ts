@@ -32,6 +32,8 @@ export type What =
   /** A call without a response: it never arrived (failure), or its outcome is unknown (timeout). */
   | { kind: 'no-response'; message: string; branch: number; from: string; outcome: 'failure' | 'timeout' }
   | { kind: 'turned-away'; message: string; from: string; code: string }
+  /** A handler has thrown an error, so the message gets no response. Customers may see events, so the error is not here. */
+  | { kind: 'threw'; message: string; branch: number }
   | { kind: 'fault'; point: string; action: FaultAction }
   /** This coordinator has become active, and continues the transaction. */
   | { kind: 'took-over'; term: number; records: readonly string[] }

@@ -22,6 +22,7 @@ function rulesOf(declarations: Declarations): Rule[] {
   return [
     ['/tristate.participant.v1.Participant/Exchange', ['coordinator']],
     ['/tristate.participant.v1.Participant/CheckPayload', ['coordinator']],
+    ['/tristate.participant.v1.Participant/ListErrors', ['control-plane']],
     // Served only without a coordinator.
     ['/tristate.participant.v1.Participant/Execute', ['order']],
     ['/tristate.coordinator.v1.Coordinator/Execute', declaredCallers('coordinator')],

@@ -118,6 +118,9 @@ export async function only<Result>(results: Promise<readonly Result[]>): Promise
   return result;
 }
 
+/** Another database transaction is handling the same message. */
+export class BranchBusy extends Error {}
+
 /** Response to a repeated message, from the state of the fence. */
 export function applyResultOf(fence: FenceState | undefined): ApplyResult {
   switch (fence?.state) {
@@ -131,6 +134,6 @@ export function applyResultOf(fence: FenceState | undefined): ApplyResult {
       return { result: 'refused', code: 'cancelled' };
     case undefined:
       // A transaction with the same message is still running: retry.
-      throw new Error('The branch is being worked on');
+      throw new BranchBusy('The branch is being worked on');
   }
 }

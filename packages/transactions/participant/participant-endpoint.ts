@@ -3,6 +3,7 @@ import {
   BranchReply_Result as Result,
   ParticipantService,
   type BranchRequest,
+  type ListErrorsRequest,
   type ParticipantServer,
 } from '#generated/tristate/participant/v1/participant.js';
 import type { Branch as WireBranch, PayloadCheck } from '#generated/tristate/transaction/v1/transaction.js';
@@ -41,7 +42,8 @@ export async function serveParticipant(
     endpoint.push(BranchReply.create({ actions: participant.actions }));
   };
   const checkPayload = unary(async (branch: WireBranch) => validatePayload(participant, branch, logger));
-  const implementation: ParticipantServer = { exchange, execute, checkPayload };
+  const listErrors = unary(async ({ gid }: ListErrorsRequest) => ({ errors: participant.errors.list(gid) }));
+  const implementation: ParticipantServer = { exchange, execute, checkPayload, listErrors };
   server.add(ParticipantService, implementation, endpoint);
   await untilReachable(() => participant.start((reply) => endpoint.push(reply)), logger);
 }
@@ -54,6 +56,7 @@ function validatePayload(participant: Participant, wire: WireBranch, logger: Log
     return { errors: fieldErrorsOf(error?.issues ?? []) };
   } catch (error) {
     logger.error({ err: error, action }, 'the schema of an action has thrown an error');
+    participant.errors.add(`${action}/validation`, { gid: '', action, phase: 'validation' }, error);
     throw error;
   }
 }

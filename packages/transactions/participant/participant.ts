@@ -5,7 +5,7 @@ import {
   type BranchRequest,
 } from '#generated/tristate/participant/v1/participant.js';
 import { reportPosition, reportsPositions } from '#database/consistency/reported-position.js';
-import type { Failpoints, Hit } from '#service-kit/faults/failpoints.js';
+import { InjectedFault, type Failpoints, type Hit } from '#service-kit/faults/failpoints.js';
 import { messageCopies } from '#service-kit/faults/message-copies.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import type { Count, Durations, Log } from '../runtime/observers.js';
@@ -23,6 +23,7 @@ import {
 } from './branch-message.js';
 import type { BranchGoal, BranchHandler } from './branch-handler.js';
 import type { BranchRepair, BranchRepairs } from './branch-repairs.js';
+import { BranchErrors } from './branch-errors.js';
 import { BranchExecutor, type Task } from './branch-executor.js';
 import { Handlers } from './handlers.js';
 import { InDoubtScanner, type Tell } from './in-doubt-scanner.js';
@@ -74,6 +75,7 @@ const beginning = new Set<ParticipantPhase>(['apply', 'try', 'prepare', 'can-com
  * not respond, and the coordinator retries: a participant must not report an outcome that it does not know.
  */
 export class Participant {
+  readonly errors: BranchErrors;
   private readonly clock: Clock;
   private readonly executor: BranchExecutor;
   private readonly handlers = new Handlers();
@@ -85,6 +87,7 @@ export class Participant {
 
   constructor(private readonly options: ParticipantOptions) {
     this.clock = options.clock ?? systemClock;
+    this.errors = new BranchErrors(this.clock);
     const { database, metrics, logger } = options;
     this.executor = new BranchExecutor(database, this.handlers, this.clock, (error, branches) => {
       metrics.setsDivided.inc({});
@@ -205,6 +208,7 @@ export class Participant {
       const { database } = this.options;
       const { epoch } = database.members;
       const answer = await this.perform(request, task);
+      this.errors.remove(message);
       const reports = reportsPositions(database) && answer.type === 'done' && committing.has(phase);
       const position = reports ? await reportPosition(database, epoch) : undefined;
       result = answer.type === 'done' ? 'done' : answer.code;
@@ -214,6 +218,9 @@ export class Participant {
       return Array.from({ length: copies }, () => this.reply(request, phase, answer, position));
     } catch (error) {
       this.options.logger.warn({ err: error, gid, branch, phase }, 'a protocol message was not answered');
+      const about = { gid, action: task.handler.action.name, phase };
+      if (!(error instanceof InjectedFault) && this.errors.add(message, about, error))
+        this.options.trace.record(gid, request.correlationId, { kind: 'threw', message: phase, branch });
       return noReplies;
     } finally {
       this.running.delete(message);

@@ -7,8 +7,10 @@ import { Semaphore } from '#service-kit/overload/semaphore.js';
 import { ProcessControl } from '../process-control.js';
 import { BOOKS } from './control.controller.js';
 import type { Books } from '../domain/check-invariants.js';
+import { readFailingBranches } from '../adapters/failing-branches.js';
 import { stableBooks } from '../adapters/stable-books.js';
 import { predictRepairs } from '../domain/predict-repairs.js';
+import { sourcesOf } from '../domain/repair-evidence.js';
 import { RepairTransaction } from '../domain/repair-transaction.js';
 import { inCausalOrder } from '../domain/transaction-events.js';
 import { outcomeOf, protocolOf } from '../domain/transaction-view.js';
@@ -56,6 +58,13 @@ export class TransactionsController {
       log: records,
       missing: [...remembered.unreachable, ...(logged === undefined && coordinators.exist ? ['log'] : [])],
     };
+  }
+
+  @Get('failing-branches')
+  async failingBranches(@Query('gid', { schema: gidSchema.optional() }) gid?: string): Promise<object> {
+    // Without a coordinator, no branch is retried.
+    const services = this.control.coordinators.exist ? [...sourcesOf(this.books()).keys()] : [];
+    return { branches: await readFailingBranches(this.clients, services, gid) };
   }
 
   @Post('transactions/:gid/repair')

@@ -8,6 +8,7 @@ import { addShopOptions, allOptions, printJson, type ShopOptions } from '../opti
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import { countResults, newRepairDescriber } from '../reports/describe-repairs.js';
 import { noTransactionNamed } from '../reports/advise-repair.js';
+import { describeFailingBranches, readErrorsOf } from '../reports/failing-branches.js';
 import { describeHolds, describeMissing } from '#rendering/describe-verdict.js';
 import { hasColour } from '../status-line.js';
 import { holdsOf } from '#protocols/trace/measure.js';
@@ -48,7 +49,8 @@ const withoutLog = new Set(['local', 'best-effort']);
 async function show(gid: string, options: ShopOptions): Promise<void> {
   const { control } = await findShop(options);
   const transaction = withProtocol(await control.transaction(gid));
-  if (options.json) return printJson(transaction);
+  const errors = await readErrorsOf(control, transaction);
+  if (options.json) return printJson({ ...transaction, failingBranches: errors.branches });
   const { protocol = 'unknown protocol', outcome = 'open', events, log, missing } = transaction;
   const lines = [
     `${protocol}  ${gid}  ${outcome}`,
@@ -59,6 +61,7 @@ async function show(gid: string, options: ShopOptions): Promise<void> {
     ...(withoutLog.has(protocol)
       ? []
       : [`in the log: ${log.map(({ kind }) => kind).join(', ') || 'nothing'}`]),
+    ...errors.lines,
   ];
   process.stdout.write(`${lines.join('\n')}\n`);
 }
@@ -102,7 +105,12 @@ async function repairEverything(control: ControlClient, options: RepairFlags): P
     onProgress,
     onResult: json ? undefined : print,
   });
-  const lines = repairs.length > 0 ? [] : [violated.length === 0 ? 'nothing-to-repair' : noTransactionNamed];
+  const lines =
+    repairs.length > 0
+      ? []
+      : violated.length === 0
+        ? ['nothing-to-repair']
+        : await adviseWithoutRepair(control);
   if (repairs.length > 1) lines.push('', countResults(repairs, dryRun));
   if (isPartial)
     lines.push(`The dry run covers only the oldest ${repairs.length} transactions. The repair does all.`);
@@ -112,4 +120,10 @@ async function repairEverything(control: ControlClient, options: RepairFlags): P
   else process.stdout.write(lines.map((line) => `${line}\n`).join(''));
   if (!json && repairs.length === 0 && violated.length === 0) process.stderr.write(onlyStoredRecords);
   process.exitCode = violated.length > 0 || repairs.some(isUnfinished) ? 1 : 0;
+}
+
+/** Returns the advice for violations that name no transaction. */
+async function adviseWithoutRepair(control: ControlClient): Promise<string[]> {
+  const failing = await control.failingBranches().catch(() => []);
+  return failing.length > 0 ? describeFailingBranches(failing) : [noTransactionNamed];
 }

@@ -3,9 +3,12 @@ import type { Command } from 'commander';
 import { describeLosses } from '#client/cluster-notices.js';
 import type { ControlClient, Verdict } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
+import { violatingGids } from '#client/repair-all.js';
+import type { FailingBranch } from '#contract/control/failing-branches.js';
 import { findShop, type FoundShop } from '../find-shop.js';
 import { addShopOptions, duration, printJson, type CommonOptions, type ShopOptions } from '../options.js';
 import { adviseRepair } from '../reports/advise-repair.js';
+import { describeFailingBranches } from '../reports/failing-branches.js';
 import { listInvariants } from '#rendering/describe-verdict.js';
 import { tellIfSlow } from '../status-line.js';
 import { withState } from '../suggested-state.js';
@@ -42,7 +45,11 @@ async function verify(options: VerifyOptions): Promise<void> {
 }
 
 export interface Verification {
-  readonly result: Verdict & { readonly lossyFailovers: unknown };
+  readonly result: Verdict & {
+    readonly lossyFailovers: unknown;
+    /** Null if the shop has not reported them. */
+    readonly failingBranches: readonly FailingBranch[] | null;
+  };
   /** For a person; empty with `--json`. */
   readonly lines: readonly string[];
 }
@@ -62,15 +69,23 @@ export async function checkShop(
   // A lost order takes its debit and its stock with it, so the books balance, and only the failover knows of the loss.
   const found = await clusters;
   const lossyFailovers = found?.flatMap((cluster) => cluster.lossyFailovers ?? []) ?? null;
-  const result = { ...report, lossyFailovers };
+  const failingBranches = await control.failingBranches().catch(() => null);
+  const result = { ...report, lossyFailovers, failingBranches };
   if (options.json) return { result, lines: [] };
-  const advice = report.ok ? [] : await adviseRepair(report, control, await hasCoordinator(control));
+  const errors = describeFailingBranches(failingBranches ?? []);
+  // A failing handler keeps its transactions open, so they miss their deadlines. Their data needs no correction.
+  const isOnlyLate =
+    violatingGids(report).length === 0 && report.laws.every(({ ok, isDeadline }) => ok || isDeadline);
+  const advice =
+    report.ok || (errors.length > 0 && isOnlyLate)
+      ? []
+      : await adviseRepair(report, control, await hasCoordinator(control));
   const losses = found
     ? describeLosses(found)
     : ['Not checked for failovers with losses: the database failover does not respond.'];
   const notices = losses.map((loss) => `! ${loss}`);
   const hints = advice.map((line) => withState(line, options));
-  return { result, lines: [...listInvariants(report), ...notices, ...hints] };
+  return { result, lines: [...listInvariants(report, errors.length > 0), ...notices, ...errors, ...hints] };
 }
 
 /**

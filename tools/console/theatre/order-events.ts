@@ -2,6 +2,7 @@ import { LRUCache } from 'lru-cache';
 import { describeError } from '#client/front-door-client.js';
 import { Failure } from '#client/failure.js';
 import type { RecordedOrder } from '#contract/console/theatre.js';
+import type { FailingBranch } from '#contract/control/failing-branches.js';
 import { distinctEvents } from '#protocols/trace/causal-order.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 import type { RunningShop } from '../shop/running-shop.js';
@@ -40,6 +41,15 @@ export class OrderEvents {
       return await result;
     } finally {
       this.forgetOldReads();
+    }
+  }
+
+  /** Returns the errors of the handlers that fail in an order. @throws ConsoleProblem */
+  async readErrors(gid: string): Promise<FailingBranch[]> {
+    try {
+      return await this.shop.control.failingBranches(gid);
+    } catch (error) {
+      throw new ConsoleProblem('shop-unavailable', describeError(error));
     }
   }
 

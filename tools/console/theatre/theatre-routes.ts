@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type { PlacedOrder, RecordedOrder } from '#contract/console/theatre.js';
+import type { FailingBranch } from '#contract/control/failing-branches.js';
 import { gidSchema } from '#contract/control/fault-schemas.js';
 import { parse } from '../http/parse.js';
 import type { OrderEvents } from './order-events.js';
@@ -20,5 +21,10 @@ export function serveTheatre(app: FastifyInstance, events: OrderEvents, placed: 
       const found = placed.find(gid);
       return { ...order, ...(found !== undefined && { placed: found }) };
     },
+  );
+
+  // Only for operators: the error of a handler can contain its SQL, and data of customers.
+  app.get<{ Params: { gid: string } }>('/api/orders/:gid/errors', (request): Promise<FailingBranch[]> =>
+    events.readErrors(parse(gidSchema, request.params.gid)),
   );
 }

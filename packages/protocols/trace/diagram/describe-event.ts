@@ -43,6 +43,8 @@ export function describeEvent(
       return { symbol: what.outcome === 'timeout' ? '?' : '✗', text: words.noResponse(what), style: 'bad' };
     case 'turned-away':
       return { symbol: '⊘', text: words.turnedAway(what), style: 'bad' };
+    case 'threw':
+      return { symbol: '✗', text: words.threw(what.message), style: 'bad' };
     case 'fault':
       return { symbol: what.action === 'crash' ? '☠' : '↯', text: words.fault(what), style: 'bad' };
     case 'took-over':

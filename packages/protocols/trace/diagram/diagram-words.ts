@@ -22,6 +22,7 @@ const english = {
       : `failure: ${message} did not reach ${from}`,
   turnedAway: ({ message, from, code }: Of<'turned-away'>): string =>
     `rejects ${message} from ${from}: ${code}`,
+  threw: (message: string): string => `error in ${message}`,
   fault: ({ action, point }: Of<'fault'>): string => `${action} at ${point}`,
   tookOver: ({ term, records }: Of<'took-over'>): string =>
     `takes over, term ${term}; the log has ${records.join(', ') || 'nothing'}`,
@@ -55,6 +56,7 @@ const chinese: DiagramWords = {
       ? `超时：${from} 没有响应 ${message}，结果未知`
       : `失败：${message} 没有到达 ${from}`,
   turnedAway: ({ message, from, code }) => `拒绝来自 ${from} 的 ${message}：${code}`,
+  threw: (message) => `${message} 出错`,
   fault: ({ action, point }) => `${point} 处发生 ${action}`,
   tookOver: ({ term, records }) => `接管，任期 ${term}；日志：${records.join('、') || '空'}`,
   decidedAlone: { committed: '自行提交', aborted: '自行中止' },

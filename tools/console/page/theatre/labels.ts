@@ -17,6 +17,7 @@ export interface LabelWords {
   readonly timeout: (from: string) => string;
   readonly unreached: (from: string) => string;
   readonly rejects: (message: string, code: string) => string;
+  readonly threw: (message: string) => string;
   readonly faults: Readonly<Record<FaultAction, string>>;
   /** The labels of the customer's requests, the longest first. */
   readonly requests: Readonly<Record<string, readonly string[] | undefined>>;
@@ -49,6 +50,7 @@ export const englishLabels: LabelWords = {
   timeout: (from) => `no response from ${from}`,
   unreached: (from) => `${from} not reached`,
   rejects: (message, code) => `rejects ${message}: ${code}`,
+  threw: (message) => `error in ${message}`,
   faults: englishFaults,
   requests: { retry: ['retry with the same key', 'retry, same key', 'retry'] },
   knows: knowledge,
@@ -80,6 +82,7 @@ export const chineseLabels: LabelWords = {
   timeout: (from) => `${from} 无响应`,
   unreached: (from) => `未到达 ${from}`,
   rejects: (message, code) => `拒绝 ${message}：${code}`,
+  threw: (message) => `${message} 出错`,
   faults: chineseFaults,
   requests: { order: ['下单'], retry: ['用同一个幂等键重试', '重试'], 'look-up': ['查询'] },
   knows: {
@@ -128,6 +131,8 @@ function labelOf(what: What, words: LabelWords): string {
       return (what.outcome === 'timeout' ? words.timeout : words.unreached)(what.from);
     case 'turned-away':
       return words.rejects(what.message, what.code);
+    case 'threw':
+      return words.threw(what.message);
     case 'fault':
       return words.faults[what.action];
     case 'knows':

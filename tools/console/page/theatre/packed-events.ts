@@ -44,6 +44,7 @@ const fields: { readonly [Kind in What['kind']]: FieldsOf<Kind> } = {
     value: 'text',
   },
   knows: { outcome: ['success', 'failure', 'timeout'] },
+  threw: { message: 'text', branch: 'number' },
 };
 const kinds = Object.keys(fields) as readonly What['kind'][];
 

@@ -185,6 +185,7 @@ function markOf(what: What): MarkName {
     case 'no-response':
       return what.outcome;
     case 'turned-away':
+    case 'threw':
     case 'crashed':
     case 'diverged':
       return 'failure';

@@ -122,6 +122,8 @@ function tellEvent({ process, what }: ProtocolEvent, before: Before, words: Sent
       return [(what.outcome === 'timeout' ? words.noResponse : words.unreached)(what.from, what.message)];
     case 'turned-away':
       return [words.turnedAway(process, what.message, what.from, what.code)];
+    case 'threw':
+      return [words.threw(process, what.message)];
     case 'fault':
       return [tellFault(process, what, before, words), ...waiting];
     case 'took-over':

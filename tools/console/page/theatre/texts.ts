@@ -75,6 +75,11 @@ export const texts = translations(
     endComparison: 'End the comparison',
     checking: 'checking invariants …',
     invariantsHold: (number: number) => `all ${number} invariants hold`,
+    failing: (services: string) => `The handler of ${services} fails.`,
+    errorIn: (action: string, phase: string) => `${action}, in ${phase}:`,
+    fixHandler: 'Fix the handler, and restart its service. An open order then continues by itself.',
+    errorForOperators: 'Only an operator sees its error.',
+    errorInLog: 'The log of that service has the error.',
   },
   {
     diagram: (protocol: string) => `一个订单的消息：${protocol}`,
@@ -119,5 +124,10 @@ export const texts = translations(
     endComparison: '结束对比',
     checking: '正在检查不变量……',
     invariantsHold: (number: number) => `全部 ${number} 条不变量成立`,
+    failing: (services: string) => `${services} 的处理器出错。`,
+    errorIn: (action: string, phase: string) => `${action}，在 ${phase} 中：`,
+    fixHandler: '请修复处理器并重启它的服务。未完成的订单随后会自行继续。',
+    errorForOperators: '只有操作员能看到错误内容。',
+    errorInLog: '错误内容在该服务的日志中。',
   },
 );

@@ -5,6 +5,7 @@ import { orders as pageOrders } from '../shop/orders.js';
 import { texts as shopTexts } from '../shop/texts.js';
 import { Controls } from './controls.js';
 import { ExportButtons } from './export-buttons.js';
+import { FailingHandlers } from './failing-handlers.js';
 import { OpenOrder, OrderFigures, Verdict } from './order-figures.js';
 import { knownPicture } from './picture.js';
 import { SameOrder } from './same-order.js';
@@ -38,6 +39,9 @@ export function Theatre({ orders, isOpen }: TheatreProps) {
         <p class="muted">{texts().introduction(isLive)}</p>
         <Link to="/orders/all">{texts().allOrders} ▸</Link>
       </header>
+      {orders.map((order) => (
+        <FailingHandlers key={order.gid} order={order} />
+      ))}
       <Stage pictures={pictures} titles={titles} isOpen={isOpen} />
       <div class="below">
         <ToldSteps pictures={pictures} timeouts={orders.map(({ events }) => timeoutOf(events))} />

@@ -1,6 +1,7 @@
 import type { TracedOrder } from './trace-order.js';
 import { timeoutOf, withCustomer } from '#protocols/trace/customer.js';
 import { describeTimeout } from '#protocols/trace/diagram/describe-timeout.js';
+import { failingServices } from '#protocols/trace/failing-services.js';
 import { holdsOf } from '#protocols/trace/measure.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
 import {
@@ -31,7 +32,7 @@ export function describeTracedOrder(
     describeHolds(holdsOf(events)),
     ...describeDivergence(order.id, events).map((hint) => addStateToCommands(hint, stateArgument)),
     ...describeMissing(transaction?.missing ?? []),
-    ...summarizeInvariants(verdict),
+    ...summarizeInvariants(verdict, failingServices(events).length > 0),
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -83,6 +83,8 @@ export const english: Sentences = {
   noResponse: (from, message) => `Timeout: ${from} has not responded. The outcome of ${message} is unknown.`,
   unreached: (from, message) => `Failure: ${message} did not reach ${from}, so nothing was done there.`,
   turnedAway: (process, message, from, code) => `${process} rejects ${message} from ${from}: ${code}.`,
+  threw: (process, message) =>
+    `The handler of ${process} throws an error in ${message}. Its work is rolled back, and it sends no response.`,
   faults: {
     crash: (process, when) => `${process} crashes ${when}.`,
     pause: (process, when) => `${process} pauses ${when}. For other processes, a pause looks like a crash.`,

@@ -79,6 +79,7 @@ export const chinese: Sentences = {
   noResponse: (from, message) => `超时：${from} 没有响应，${message} 的结果未知。`,
   unreached: (from, message) => `失败：${message} 没有到达 ${from}，因此没有产生任何影响。`,
   turnedAway: (process, message, from, code) => `${process} 拒绝 ${from} 的 ${message}：${code}。`,
+  threw: (process, message) => `${process} 的处理器在 ${message} 中抛出错误。它的工作已回滚，不发送响应。`,
   faults: {
     crash: (process, when) => `${process} 在${when}崩溃。`,
     pause: (process, when) => `${process} 在${when}暂停。对其他进程来说，暂停与崩溃无法区分。`,

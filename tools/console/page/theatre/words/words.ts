@@ -44,6 +44,7 @@ export interface Sentences {
   readonly noResponse: (from: string, message: string) => string;
   readonly unreached: (from: string, message: string) => string;
   readonly turnedAway: (process: string, message: string, from: string, code: string) => string;
+  readonly threw: (process: string, message: string) => string;
   readonly faults: Readonly<Record<FaultAction, (process: string, when: string, step: string) => string>>;
   readonly moments: Readonly<Record<Moment, (step: string) => string>>;
   readonly crashAfterDecision: (process: string, decision: string) => string;

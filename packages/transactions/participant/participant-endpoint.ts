@@ -3,8 +3,11 @@ import {
   BranchReply_Result as Result,
   ParticipantService,
   type BranchRequest,
+  type ListErrorsRequest,
   type ParticipantServer,
 } from '#generated/tristate/participant/v1/participant.js';
+import type { Branch as WireBranch, PayloadCheck } from '#generated/tristate/transaction/v1/transaction.js';
+import { fieldErrorsOf } from '#contract/errors/field-errors.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Database } from '#database/postgres/database.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
@@ -14,6 +17,7 @@ import { StreamEndpoint } from '#service-kit/grpc/stream-endpoint.js';
 import { unary } from '#service-kit/grpc/unary-handler.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { Trace } from '#service-kit/trace/trace.js';
+import { fromWire } from '../branches/formats.js';
 import { validMessage } from './branch-message.js';
 import type { Participant } from './participant.js';
 import { executeBranch } from './single-branches.js';
@@ -37,7 +41,9 @@ export async function serveParticipant(
     participant.noteCoordinatorConnected();
     endpoint.push(BranchReply.create({ actions: participant.actions }));
   };
-  const implementation: ParticipantServer = { exchange, execute };
+  const checkPayload = unary(async (branch: WireBranch) => validatePayload(participant, branch, logger));
+  const listErrors = unary(async ({ gid }: ListErrorsRequest) => ({ errors: participant.errors.list(gid) }));
+  const implementation: ParticipantServer = { exchange, execute, checkPayload, listErrors };
   // A participant that has closed its streams must not take the silence of the coordinator for a timeout.
   const drain = (): void => {
     void participant.stop();
@@ -45,6 +51,19 @@ export async function serveParticipant(
   };
   server.add(ParticipantService, implementation, { drain });
   await untilReachable(() => participant.start((reply) => endpoint.push(reply)), logger);
+}
+
+function validatePayload(participant: Participant, wire: WireBranch, logger: Logger): PayloadCheck {
+  const { action = '', payload } = fromWire(wire) ?? {};
+  if (!participant.has(action)) throw new Problem('unknown-action');
+  try {
+    const { error } = participant.handler(action).action.payload.safeParse(payload);
+    return { errors: fieldErrorsOf(error?.issues ?? []) };
+  } catch (error) {
+    logger.error({ err: error, action }, 'the schema of an action has thrown an error');
+    participant.errors.add(`${action}/validation`, { gid: '', action, phase: 'validation' }, error);
+    throw error;
+  }
 }
 
 interface BranchesParts {
@@ -55,7 +74,7 @@ interface BranchesParts {
 
 /** Serves the branches of a participant one by one, in stages without a coordinator. */
 export function serveSingleBranches(server: ServiceServer, parts: BranchesParts): void {
-  const implementation: Omit<ParticipantServer, 'exchange'> = {
+  const implementation: Pick<ParticipantServer, 'execute'> = {
     execute: unary<BranchRequest, BranchReply>(
       withRequestFaults(async (request) => {
         const { gid, branch, code, sender, sentAtUs } = request;

@@ -11,11 +11,12 @@ import type { Steps } from '../containers/steps.js';
 import { cacheSection } from './cache-section.js';
 import { pack } from './installations.js';
 import { NewUser } from './new-user.js';
+import { checkSection, participantSection, serviceSection } from './participant-sections.js';
 import type { Section, StartApp } from './section.js';
 
 const page = 'use-in-your-application.md';
 /** One entry for each heading of the page that has code. */
-const sections: readonly Section[] = [cacheSection];
+const sections: readonly Section[] = [cacheSection, participantSection, checkSection, serviceSection];
 
 const maxLines = 20;
 const deadlineMs = 30_000;
@@ -70,8 +71,8 @@ export async function checkOwnApplication(steps: Steps): Promise<void> {
     await steps.run('the cache loads neither gRPC nor pg nor Fastify', () => checkLoadedPackages(user));
     for (const type of ['module', 'commonjs']) {
       await steps.run(`the code of the guide compiles (${type})`, () => compile(user, type));
-      for (const platform of ['Express', 'Fastify'])
-        for (const section of sections)
+      for (const section of sections)
+        for (const platform of section.platforms ?? ['Express', 'Fastify'])
           await steps.run(`${section.heading} works on ${platform} (${type})`, () =>
             runSection(user, section, platform),
           );
@@ -91,7 +92,7 @@ function write(user: NewUser, files: Record<string, string | object>): void {
 }
 
 function install(user: NewUser): void {
-  write(user, { 'package.json': { dependencies } });
+  write(user, { 'package.json': { dependencies, scripts: { build: 'tsc' } } });
   user.run('npm', 'install');
   user.run('cp', pack(user), '.');
   for (const { heading, line } of readCommands(page)) if (heading === 'Install') user.run('sh', '-c', line);
@@ -149,7 +150,7 @@ function compile(user: NewUser, type: string): void {
   user.run('npx', 'tsc');
 }
 
-async function runSection(user: NewUser, { check }: Section, platform: string): Promise<void> {
+async function runSection(user: NewUser, section: Section, platform: string): Promise<void> {
   await using started = new AsyncDisposableStack();
   const startApp: StartApp = async (file, variables) => {
     const [port = 0] = await findFreePorts(1);
@@ -171,5 +172,5 @@ async function runSection(user: NewUser, { check }: Section, platform: string): 
     assert.equal(app.exitCode, null, output);
     return `http://127.0.0.1:${port}`;
   };
-  await check({ startApp, started, user });
+  await section.check({ startApp, started, user });
 }

@@ -25,6 +25,7 @@ const giftCards = {
   calls: ['inventory'],
   participant: true,
   orderBranch: 'redeem',
+  orderBranchPosition: -2,
 };
 
 const own = (services: Mapping) => ({ values: { services }, sources: ['own.yaml'], notices: [] });

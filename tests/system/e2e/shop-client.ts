@@ -55,6 +55,7 @@ interface CallOptions {
 interface OrderRequest {
   items: unknown;
   protocol?: unknown;
+  data?: unknown;
 }
 
 const ANSWER_DEADLINE_MS = 20_000;

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { projectOfProgram } from '#launcher/plan/values/declared-services.js';
 import { cliPath } from '../e2e/shop.js';
 import { newTempFolder } from '../../support/run/temp-folder.js';
 
@@ -31,4 +32,20 @@ it("the error for a missing program names the user's folder", () => {
   expect(run('up --dry-run --set services.order.program=none.mjs').stderr).toContain(
     `${join(cwd, 'none.mjs')} does not exist`,
   );
+});
+
+it('a folder must exist, although another folder has a program of its name', () => {
+  const { stderr, status } = run(
+    'up --dry-run -f examples/shipping/values.yaml --set services.shipping.program=services/shipping',
+  );
+  expect(stderr).toContain('services/shipping/main.ts does not exist: did you mean examples/shipping?');
+  expect(status).toBe(1);
+});
+
+it('a built program runs in the folder of its package.json', () => {
+  const project = join(cwd, 'cats');
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{}');
+  expect(projectOfProgram(join(project, 'dist/src/main.js'))).toBe(project);
+  expect(projectOfProgram('examples/shipping')).toBeUndefined();
 });

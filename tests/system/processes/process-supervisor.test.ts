@@ -121,6 +121,33 @@ describe('restartDelayMs', () => {
   });
 });
 
+test('the line about a restart has the cause of that end, and repeats only its first line', async () => {
+  const [logs, lines] = [newTempFolder(), [] as string[]];
+  const supervisor = new ProcessSupervisor(logs, {
+    onChange: () => undefined,
+    onLine: (text) => lines.push(text),
+  });
+  const fatal = JSON.stringify({ level: 'fatal', err: { message: 'No cats.\nTry dogs.' } });
+  const script = `setInterval(() => {
+    if (!fs.existsSync('broken')) return;
+    fs.appendFileSync('broken', 'x');
+    if (fs.statSync('broken').size < 3) console.log(${JSON.stringify(fatal)});
+    process.exit(1);
+  }, 20)`;
+  try {
+    await supervisor.start([{ ...newPlanForTest(script), workingFolder: logs }]);
+    writeFileSync(join(logs, 'broken'), '');
+    await waitFor(() => lines.length >= 3, { timeoutMs: 30_000 });
+    expect(lines.slice(0, 3).map((line) => line.split('\n  ').slice(1))).toEqual([
+      ['No cats.', 'Try dogs.'],
+      ['No cats.'],
+      [],
+    ]);
+  } finally {
+    supervisor.killAll();
+  }
+});
+
 describe('a failed start', () => {
   test('names the server that has ended, and not the service that needed it', async () => {
     const logs = newTempFolder();

@@ -28,6 +28,8 @@ import {
   type CommonOptions,
 } from '../options.js';
 import { addValuesOptions } from '../values-options.js';
+import { findShop } from '../find-shop.js';
+import { watchFailingBranches } from '../watch-failing-branches.js';
 import { chartFolder } from '#launcher/repository.js';
 
 export interface UpOptions extends CommonOptions, ValuesOptions {
@@ -170,6 +172,12 @@ async function up(given: UpOptions): Promise<void> {
       else progress.line(text);
     }
     for (const line of started.otherData) progress.line(line);
+    // Only own values can add a service, or replace a handler.
+    if (!startedDetached && own.values['services'] !== undefined)
+      void watchFailingBranches(
+        async () => (await findShop({ state: options.state })).control.failingBranches(),
+        (text) => progress.line(text),
+      );
   });
 }
 

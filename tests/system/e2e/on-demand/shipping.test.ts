@@ -60,6 +60,8 @@ describe('the shipping service', () => {
     }
   };
   const shipmentsOf = (id: string) => query('SELECT status FROM shipping.shipments WHERE order_id = $1', id);
+  const addressOf = async (id: string) =>
+    (await query('SELECT address FROM shipping.shipments WHERE order_id = $1', id))[0]?.address;
   const untilAllAreReady = () =>
     waitUntil('the restart of the crashed process', 120_000, async () =>
       (await shop.status()).processes.every(({ state }) => state === 'ready') ? true : undefined,
@@ -117,6 +119,7 @@ describe('the shipping service', () => {
         orderId: id,
         accountId: customer.accountId,
         size: 'large',
+        address: null,
         status: 'BOOKED',
       });
       const stranger = await Customer.open(shop.url);
@@ -124,6 +127,78 @@ describe('the shipping service', () => {
       expect(await new ShopClient(shop.url).get(`/api/shipments/${id}`)).toMatchObject({ status: 401 });
     },
   );
+
+  it('takes the address of each order, also from orders that are stored together', async () => {
+    const addresses = [...atomicProtocols, 'none'].flatMap((protocol) =>
+      [1, 2, 3].map((number) => [protocol, `${number} ${protocol} 路 '; --`]),
+    );
+    const ids = await Promise.all(
+      addresses.map(async ([protocol, address]) => {
+        const { body } = await customer.postOrder({
+          items: [{ sku, quantity: 1 }],
+          protocol,
+          data: { shipping: { address } },
+        });
+        return (await ended((body as { id: string }).id)).id;
+      }),
+    );
+    for (const [index, id] of ids.entries()) expect(await addressOf(id)).toBe(addresses[index][1]);
+  });
+
+  it.each([
+    [{ shipping: { address: ' ' } }, 'data.shipping.address'],
+    [{ shipping: { address: 'a', totalMinor: 0 } }, 'data.shipping.totalMinor'],
+    [{ shipping: { address: 'a\0' } }, 'data.shipping.address'],
+    [{ shipping: { address: 'a'.repeat(5_000) } }, 'data.shipping'],
+    [{ inventory: {} }, 'data.inventory'],
+    [[], 'data'],
+  ])('answers wrong data with 400 and its field (%#)', async (data, field) => {
+    const before = await customer.balanceMinor();
+    const answer = await customer.postOrder({ items: [{ sku, quantity: 1 }], protocol: 'none', data });
+    expect(answer).toMatchObject({ status: 400, body: { code: 'validation-failed', errors: [{ field }] } });
+    expect(await customer.balanceMinor()).toBe(before);
+  });
+
+  it('resumes an order with its address after kill -9, although the coordinator has never begun it', async () => {
+    await run('fault', 'add', 'coordinator.execute.after-receive', 'drop-request', '--ttl', '60s');
+    const { stdout } = await run(
+      'order',
+      '--json',
+      '--sku',
+      sku,
+      '--data',
+      '{"shipping": {"address": "1 Main St"}}',
+    );
+    const [{ id, outcome }] = JSON.parse(stdout).orders;
+    expect(outcome).toBe('PENDING');
+    const { pid } = (await shop.status()).processes.find(({ name }) => /^order\b/.test(name));
+    process.kill(pid, 'SIGKILL');
+    await run('fault', 'clear');
+    expect(await waitUntil('the shipment', 60_000, () => addressOf(id))).toBe('1 Main St');
+    await untilAllAreReady();
+  });
+
+  it('shows operators the error of its SQL, and completes the order once that is fixed', async () => {
+    await query('ALTER TABLE shipping.shipments ADD CONSTRAINT typo CHECK (false) NOT VALID');
+    const explained = await run('order', '--explain', '--timeout', '3', '--sku', sku);
+    const [, id = ''] = /^PENDING +(\S+)/m.exec(explained.stdout) ?? [];
+    await waitUntil('the missed deadline', 60_000, async () => (await violated('--wait', '0')).at(0));
+    const outputs = [explained, await run('verify', '--wait', '0'), await run('transaction', id)];
+    const { body } = await customer.postOrder({ items: [{ sku, quantity: 1 }] });
+    const ofCustomer = await customer.get('/control/failing-branches');
+    await query('ALTER TABLE shipping.shipments DROP CONSTRAINT typo');
+    for (const { stdout } of outputs) {
+      expect(stdout).toMatch(
+        /shipping: bookShipment has failed .*\n.*check constraint "typo"\nFix the handler/,
+      );
+      expect(stdout).not.toMatch(/invariants hold|by hand/);
+    }
+    expect(JSON.stringify(body)).not.toContain('typo');
+    expect([401, 403]).toContain(ofCustomer.status);
+    expect(await ended((body as { id: string }).id)).toMatchObject({ status: 'CONFIRMED' });
+    expect(await violated('--wait', '30')).toEqual([]);
+    expect(await shipmentsOf(id)).toEqual([{ status: 'BOOKED' }]);
+  });
 
   it.each(atomicProtocols)('refuses a large order under %s, which then costs nothing', async (protocol) => {
     const before = await customer.balanceMinor();

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { expect, it } from '@jest/globals';
-import { defineHandler } from '#transactions/participant/define-handler.js';
+import { defineHandler } from 'tristate-shop/participant';
 import { checkParticipant } from '../../../tests/participant-check/check-participant.js';
 import { bookShipment } from './book-shipment.js';
 

@@ -1,6 +1,11 @@
 import { z } from 'zod';
-import { orderAction, type OrderPayload } from '#contract/order/order-action.js';
-import { refuse, type HandlerDefinition, type Step } from '#transactions/participant/define-handler.js';
+import {
+  orderAction,
+  refuse,
+  type HandlerDefinition,
+  type OrderPayload,
+  type Step,
+} from 'tristate-shop/participant';
 import { parcelFor, type Shipment } from '../domain/shipment.js';
 
 const delivery = z.strictObject({ address: z.string().trim().min(1).max(200) });

@@ -1,7 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { ConsistentReader } from '#database/consistency/consistent-reader.js';
-import type { Statement } from '#database/postgres/sql.js';
-import type { Invariant } from '#transactions/audit/audit.js';
+import type { Invariant, Statement } from 'tristate-shop/participant';
+import { ConsistentReader } from 'tristate-shop/service';
 import type { Shipment } from '../domain/shipment.js';
 
 const ofOrder: Statement<Shipment> = {

@@ -1,9 +1,6 @@
 import { Controller, Get, Param, UseGuards } from '@nestjs/common';
 import { z } from 'zod';
-import { Problem } from '#contract/errors/problem.js';
-import type { Principal } from '#service-kit/auth/tokens.js';
-import { CurrentUser } from '#service-kit/http/principal.js';
-import { UserGuard } from '#service-kit/http/user-guard.js';
+import { CurrentUser, Problem, UserGuard, type Principal } from 'tristate-shop/service';
 import { Shipments } from '../adapters/shipments.js';
 import type { Shipment } from '../domain/shipment.js';
 

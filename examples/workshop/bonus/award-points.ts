@@ -1,6 +1,9 @@
-import { orderAction, type OrderPayload } from '#contract/order/order-action.js';
-import type { Statement } from '#database/postgres/sql.js';
-import type { HandlerDefinition } from '#transactions/participant/define-handler.js';
+import {
+  orderAction,
+  type HandlerDefinition,
+  type OrderPayload,
+  type Statement,
+} from 'tristate-shop/participant';
 
 const addPoints: Statement<{ points: number }> = {
   name: 'add-points',

@@ -1,6 +1,5 @@
 /** The courier of exercises 7 and 8 refuses lamps, which are fragile. That is its job, and not a bug. */
-import { orderAction } from '#contract/order/order-action.js';
-import { refuse } from '#transactions/participant/define-handler.js';
+import { orderAction, refuse } from 'tristate-shop/participant';
 import { runParticipant } from '../run-participant.js';
 
 const isFragile = ({ sku }: { readonly sku: string }): boolean => sku.startsWith('LAM-');

@@ -24,8 +24,8 @@ export const exercises: Readonly<Record<string, Exercise>> = {
   '4-long-outage.yaml': { yours: /^load\.retry\b/ },
   '5-paid-twice.yaml': { yours: /^load\.(timeout|retry)\b/ },
   '6-paid-but-rejected.yaml': { yours: /^shop\.values\./ },
-  '7-wrong-points.yaml': { code: { service: 'bonus', file: 'award-points.ts', digest: 'd0ec4a57269bc554' } },
-  '8-full-van.yaml': { code: { service: 'delivery', file: 'book-delivery.ts', digest: '85fd97db974d3ce6' } },
+  '7-wrong-points.yaml': { code: { service: 'bonus', file: 'award-points.ts', digest: '850eac3241612a0e' } },
+  '8-full-van.yaml': { code: { service: 'delivery', file: 'book-delivery.ts', digest: 'd279b90bfc1894d2' } },
 };
 
 export const workshopFolder = join(repositoryRoot, 'examples/workshop');

@@ -1,5 +1,4 @@
-import { orderAction, type OrderPayload } from '#contract/order/order-action.js';
-import { refuse, type HandlerDefinition } from '#transactions/participant/define-handler.js';
+import { orderAction, refuse, type HandlerDefinition, type OrderPayload } from 'tristate-shop/participant';
 
 /** Returns no row if the van is full. */
 const takePlace = {

@@ -27,6 +27,7 @@ export interface RouteDeclaration {
 }
 
 declare module 'fastify' {
+  // oxlint-disable-next-line typescript/no-empty-object-type -- it adds the members to Fastify's interface
   interface FastifyContextConfig extends RouteDeclaration {}
 }
 

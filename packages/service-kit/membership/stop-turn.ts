@@ -88,7 +88,8 @@ export function isNameGone(
  * @returns the function that waits for this process's turn to stop, for at most `maxTurnWaitMs`
  */
 export function followReplacements(
-  { service, advertisedHost, maxTurnWaitMs }: InstanceConfig & { readonly maxTurnWaitMs: number },
+  { service, advertisedHost }: InstanceConfig,
+  maxTurnWaitMs: number,
   view: MembershipView,
   isHeard: () => boolean,
 ): () => Promise<void> {

@@ -28,7 +28,6 @@ export function configurableModule<Options extends object>(
     const given = Object.entries(options).filter(([, value]) => value !== undefined);
     return checked(() => Object.freeze(complete(Object.fromEntries(given) as Options)));
   };
-  // oxlint-disable-next-line typescript/no-extraneous-class -- Nest identifies a module by its class
   return class {
     static forRoot(options = {} as Options): DynamicModule {
       return this.forRootAsync({ useFactory: () => options });

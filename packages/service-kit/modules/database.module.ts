@@ -102,7 +102,9 @@ async function open(
     throw error;
   }
   health?.register('postgres', () => databases.ping());
-  health?.register('tables', async () => void (await Promise.all(all.map((schemas) => schemas.check()))));
+  health?.register('tables', async () => {
+    await Promise.all(all.map((schemas) => schemas.check()));
+  });
   health?.onWarmUp(() => databases.warmUp());
   return databases;
 }

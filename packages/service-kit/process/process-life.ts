@@ -53,7 +53,7 @@ export class ProcessLife {
     const waitForTurn =
       view === undefined || maxTurnWaitMs === 0
         ? undefined
-        : followReplacements({ ...config, maxTurnWaitMs }, view, () => heartbeats?.isHeard !== false);
+        : followReplacements(config, maxTurnWaitMs, view, () => heartbeats?.isHeard !== false);
     let isStopping = false;
     for (const signal of stopSignals)
       process.on(signal, () => {

@@ -28,10 +28,8 @@ abstract class InitiatorConfig extends TransactionsConfig {
   abstract readonly schema: string;
 }
 
-const complete = ({ schema, ...options }: InitiatorOptions): InitiatorConfig => ({
-  ...readTransactionsConfig(options),
-  schema,
-});
+const complete = ({ schema, ...options }: InitiatorOptions): InitiatorConfig =>
+  Object.assign(readTransactionsConfig(options), { schema });
 
 /**
  * Provides `Transactions` to a service that begins transactions, and finishes them after a crash. It needs
@@ -68,7 +66,8 @@ const complete = ({ schema, ...options }: InitiatorOptions): InitiatorConfig => 
     typedFactory({
       provide: Transactions,
       inject: [ServiceIntents, Initiator<NewIntent, StoredIntent>, InitiatorConfig],
-      useFactory: (intents, initiator, config) => new Transactions(intents, initiator, config),
+      useFactory: (intents, initiator: Initiator<NewIntent, StoredIntent>, config) =>
+        new Transactions(intents, initiator, config),
     }),
   ],
   exports: [Transactions],

@@ -33,7 +33,9 @@ export async function checkParticipant<Payload>(check: ParticipantCheck<Payload>
   const server = cleanUp.adopt(newClient(connectionOptions(check.url)), (client) => client.end());
   await server.connect();
   await server.query(`CREATE DATABASE ${name}`);
-  cleanUp.defer(async () => void (await server.query(`DROP DATABASE ${name} WITH (FORCE)`)));
+  cleanUp.defer(async () => {
+    await server.query(`DROP DATABASE ${name} WITH (FORCE)`);
+  });
   for (const { schema, directory, table } of participantMigrations(check.handler.schema, check.migrations))
     await migrate({ connectionString }, schema, directory, logger, table);
   const config = { connectionString, poolSize: 8, members: [], maxReplicaLagMs: 0 };

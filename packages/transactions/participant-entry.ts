@@ -7,6 +7,7 @@ export { Audit, type Invariant } from './audit/audit.js';
 export type { Action } from './branches/branch.js';
 export { ParticipantModule, type ParticipantOptions } from './modules/participant.module.js';
 export { participantMigrations } from './participant-migrations.js';
+export type { BranchHandler } from './participant/branch-handler.js';
 export { Branches, type BranchResult } from './participant/branches.js';
 export { defineHandler, refuse, type HandlerDefinition, type Step } from './participant/define-handler.js';
 export { Participant } from './participant/participant.js';

@@ -9,7 +9,7 @@ export interface ManualCommand {
   readonly line: string;
 }
 
-const headingOrBlock = /^#+ (.+)$|^```(\w*)\n([^]*?)^```/gm;
+const headingOrBlock = /^#+ (.+)$|^```(\w*).*\n([^]*?)^```/gm;
 /** A here-document and a quoted script belong to their command. */
 const command = /^.*<<'EOF'\n[^]*?^EOF$|^.* '\n[^']*'.*$|^.+$/gm;
 

@@ -1,4 +1,5 @@
 import { Module, Optional, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import type { ProtocolName } from '#contract/choices.js';
 import { participantsOf, requireDeclaredActions } from '#contract/declarations.js';
 import { Database } from '#database/postgres/database.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
@@ -34,11 +35,14 @@ export interface ParticipantOptions {
 abstract class ParticipantConfig {
   abstract readonly handlers: readonly BranchHandler[];
   abstract readonly invariants: readonly Invariant[];
+  /** The start fails if the database cannot run this protocol. */
+  abstract readonly defaultProtocol: ProtocolName;
 }
 
 const complete = ({ handlers = [], invariants = [] }: ParticipantOptions): ParticipantConfig => ({
   handlers,
   invariants,
+  defaultProtocol: readTransactionsConfig({}).defaultProtocol,
 });
 
 /**
@@ -70,7 +74,7 @@ export class ParticipantModule
   implements OnApplicationBootstrap, OnModuleDestroy
 {
   constructor(
-    { handlers, invariants }: ParticipantConfig,
+    private readonly config: ParticipantConfig,
     private readonly participant: Participant,
     private readonly audit: Audit,
     private readonly database: Database,
@@ -82,8 +86,8 @@ export class ParticipantModule
   ) {
     super();
     participant.guardRepairs((sql) => audit.findDoubts(sql));
-    for (const handler of handlers) participant.register(handler);
-    for (const invariant of invariants) audit.addInvariant(invariant);
+    for (const handler of config.handlers) participant.register(handler);
+    for (const invariant of config.invariants) audit.addInvariant(invariant);
   }
 
   /** All modules have registered their handlers now. A service that registers no books gets a `BranchBook`. */
@@ -95,8 +99,7 @@ export class ParticipantModule
     if (!participantsOf(instance.services).includes(service))
       throw new Error(`${service} has handlers for branches: set services.${service}.participant to true`);
     if (this.transport === undefined) throw new Error(`${service} is a participant: import TransportModule`);
-    const { defaultProtocol } = readTransactionsConfig({});
-    await untilReachable(() => requirePreparedTransactions(database, defaultProtocol), logger);
+    await untilReachable(() => requirePreparedTransactions(database, this.config.defaultProtocol), logger);
     if (server === undefined) return;
     const { schema, actions } = participant;
     requireDeclaredActions(instance.services, service, actions);

@@ -108,7 +108,7 @@ it('finds all its modules among the files of the image', () => {
     env: {},
     encoding: 'utf8',
   });
-  expect(stderr).toContain('TRISTATE_NAME');
+  expect(stderr).toContain('tickets runs inside a shop');
 });
 
 describe.each([

@@ -8,8 +8,14 @@ export const maxBatchSize = 100;
 export class Batcher<Item, Reply> {
   private open: { readonly items: Item[]; readonly reply: Promise<Reply> } | undefined;
 
-  /** @param send runs in the asynchronous context of the first item's caller */
-  constructor(private readonly send: (items: readonly Item[]) => Promise<Reply>) {}
+  /**
+   * @param send runs in the asynchronous context of the first item's caller
+   * @param spansTurn lets the batch leave only at the end of the event loop's turn, with the items of all its requests
+   */
+  constructor(
+    private readonly send: (items: readonly Item[]) => Promise<Reply>,
+    private readonly spansTurn = false,
+  ) {}
 
   /** @param pick takes the item's result out of the reply to the batch */
   add<Result>(item: Item, pick: (reply: Reply, index: number) => Result): Promise<Result> {
@@ -20,7 +26,9 @@ export class Batcher<Item, Reply> {
 
   private begin(): NonNullable<typeof this.open> {
     const items: Item[] = [];
-    const reply = new Promise<void>((resolve) => process.nextTick(resolve)).then(() => {
+    const reply = new Promise<void>((resolve) =>
+      this.spansTurn ? setImmediate(resolve) : process.nextTick(resolve),
+    ).then(() => {
       if (this.open?.items === items) this.open = undefined;
       return this.send(items);
     });

@@ -85,6 +85,7 @@ export class Cache<Value> {
       store,
       cluster === undefined ? name : `${cluster}/${name}`,
       options.floorTtlMs,
+      source.isPlain,
     );
     this.reader = new EntryReader(this.parts, options, source);
     this.fallback = new LocalFallback(this.parts, options, () => source.epoch());
@@ -124,7 +125,7 @@ export class Cache<Value> {
   }
 
   /** Returns a value that this process can serve without asking Redis; undefined without such a value. */
-  readLocally(id: string, { allowed, atLeast }: CacheRequirement): Found<Value> | undefined {
+  private readLocally(id: string, { allowed, atLeast }: CacheRequirement): Found<Value> | undefined {
     const { singleFlight, staleWhileRevalidate } = this.parts.protections();
     if (!allowed || !singleFlight) return undefined;
     const recent = this.recent.find(

@@ -51,7 +51,7 @@ export class SharedEntries {
   readonly spaceKey: string;
   /** The key of an entry is this text, followed by its id. */
   readonly entryPrefix: string;
-  private readonly lookUps = new Batcher((ids: readonly string[]) => this.sendLookUps(ids));
+  private readonly lookUps: Batcher<string, Held[] | undefined>;
   private readonly leases = new Batcher((requests: readonly LeaseRequest[]) => this.sendLeases(requests));
   private readonly puts = new Batcher((requests: readonly StoreRequest[]) => this.sendPuts(requests));
 
@@ -59,7 +59,10 @@ export class SharedEntries {
     private readonly store: CacheStore,
     private readonly name: string,
     private readonly floorTtlMs: number,
+    /** Unnecessary in the shop, whose services start the requests of a turn together. */
+    batchesSpanTurn = false,
   ) {
+    this.lookUps = new Batcher((ids) => this.sendLookUps(ids), batchesSpanTurn);
     this.entryPrefix = `${name}:`;
     this.spaceKey = `${name}@space`;
     this.knownKey = `${name}@known`;

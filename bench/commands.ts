@@ -3,6 +3,7 @@ import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { wholeNumber } from '#cli/options.js';
 import { comparisonNames, type ComparisonName } from '#contract/console/comparison.js';
 import { benchAction } from './bench-action.js';
+import { benchCache } from './cache/cache-bench.js';
 import { benchCommits } from './commit/commit-bench.js';
 import { commitCases } from './commit/commit-result.js';
 import { benchDbos } from './dbos/dbos-bench.js';
@@ -15,6 +16,7 @@ import { benchOrders } from './order/order-bench.js';
 import { addRoundOptions, addTimeOptions, caseNames } from './order/order-options.js';
 import { benchFirstStart } from './release/first-start-bench.js';
 import { benchReload } from './release/reload-bench.js';
+import { cacheTable } from './report/cache-report.js';
 import { commitReport } from './report/commit-report.js';
 import { failoverTable, loadTesterTable, scheduleTable, storeTable } from './report/component-reports.js';
 import { dbosTable } from './report/dbos-report.js';
@@ -120,6 +122,12 @@ function addComponentBenches(program: Command): void {
   addTimeOptions(program.command('transport'))
     .description('the same orders, and single calls, over REST, gRPC and the RPC')
     .action(benchAction('transport', benchTransports, transportReport));
+  program
+    .command('cache')
+    .description("the cache's Nest module beside @nestjs/cache-manager, which this command installs")
+    .option('--rounds <number>', 'rounds of each measurement; the caches alternate', wholeNumber(1, 10), 3)
+    .option('--seconds <number>', 'length of a measurement', wholeDuration(1, 5), 3)
+    .action(benchAction('cache', benchCache, cacheTable));
   program
     .command('store')
     .description("the replicated store beside Debian's etcd (packages etcd-server and etcd-client)")

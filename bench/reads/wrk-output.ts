@@ -22,6 +22,6 @@ export function parseWrk(output: string): WrkResult | undefined {
 }
 
 function percentileMs(output: string, percent: number): number | undefined {
-  const found = new RegExp(`^\\s+${percent}%\\s+([\\d.]+)(us|ms|s|m)$`, 'm').exec(output);
+  const found = new RegExp(`^\\s+${percent}%\\s+([\\d.]+)(us|ms|s|m) *$`, 'm').exec(output);
   return found === null ? undefined : Number(found[1]) * (unitMs[found[2] ?? ''] ?? NaN);
 }

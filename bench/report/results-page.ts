@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { renderMarkdownTable } from '#rendering/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
 import { scaleOutTable } from '../scaling/scale-out-bench.js';
+import { cacheTable } from './cache-report.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
 import { currentFirstStartTable, currentReloadTable } from './current-version-reports.js';
@@ -40,6 +41,7 @@ export function readSections(): Section[] {
     benchSection('Evolve', 'evolve', repeatedEvolveTable),
     benchSection('Orders', 'order', orderTable),
     benchSection('Cached reads', 'reads', readTable),
+    benchSection('Cache beside cache-manager', 'cache', cacheTable),
     benchSection('Saga beside DBOS', 'dbos', dbosTable),
     benchSection('Commit protocols', 'commit', commitTable),
     benchSection('Transports', 'transport', transportTable),

@@ -125,7 +125,7 @@ export class Cache<Value> {
   }
 
   /** Returns a value that this process can serve without asking Redis; undefined without such a value. */
-  private readLocally(id: string, { allowed, atLeast }: CacheRequirement): Found<Value> | undefined {
+  readLocally(id: string, { allowed, atLeast }: CacheRequirement): Found<Value> | undefined {
     const { singleFlight, staleWhileRevalidate } = this.parts.protections();
     if (!allowed || !singleFlight) return undefined;
     const recent = this.recent.find(

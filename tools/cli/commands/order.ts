@@ -51,7 +51,7 @@ function readData(text: string, earlier: OrderData | undefined): OrderData {
   }
   const { data, error } = orderDataSchema.safeParse(json);
   if (data !== undefined) return { ...earlier, ...data };
-  const [{ path = [], message = '' } = {}] = error.issues;
+  const { path, message } = error.issues[0] ?? { path: [], message: '' };
   throw new InvalidArgumentError(
     path.length === 0 ? `Enter an object, such as ${dataExample}.` : `${path.join('.')} ${message}.`,
   );

@@ -85,6 +85,7 @@ export class Cache<Value> {
       store,
       cluster === undefined ? name : `${cluster}/${name}`,
       options.floorTtlMs,
+      source.isPlain,
     );
     this.reader = new EntryReader(this.parts, options, source);
     this.fallback = new LocalFallback(this.parts, options, () => source.epoch());

@@ -408,11 +408,11 @@ persistence:
   retainOnUninstall: true
 
 # true: an upgrade to a later stage carries the data to the databases of that stage, in a Job. Writes fail meanwhile, and
-# the former databases stay read-only. A change of the stage that cannot carry the data is refused. false: each stage opens
+# the former databases are closed. A change of the stage that cannot carry the data is refused. false: each stage opens
 # its own databases as they are, without the customers and orders of the former stage.
 evolve:
   enabled: true
-  # Stage before the upgrade, for tools that cannot look into the cluster, such as Argo CD. 0: none.
+  # Stage that has the data, where the chart cannot see it: under Argo CD, or on the volumes of a removed release. 0: none.
   fromStage: 0
 
 # Web console. It observes the shop, and is none of its services. `kubectl port-forward` opens it: no Ingress and

@@ -7,21 +7,22 @@
  */
 import { createLogger } from '#service-kit/logging/logger.js';
 import { carryData } from '#services/monolith/carry-data.module.js';
-import { shutOutFormerStage, withFormerDatabases } from './moved-databases.js';
+import { moveOnChartServers } from './chart-servers.js';
+import { moveOnExternalServer } from './external-server.js';
 import { planSchema } from './plan.js';
-import { createDatabases, findPrimary } from './primary.js';
+import { findPrimary } from './primary.js';
 
 const logger = createLogger({ name: 'evolve', service: 'evolve', logLevel: 'info' });
 try {
   const plan = planSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
   const primary = await findPrimary(plan);
-  await createDatabases(plan, primary);
   const { from, to, toStage } = plan;
   const startedAtMs = performance.now();
-  const carried = await withFormerDatabases(plan, primary, (urlOf) =>
-    carryData({ from, to, toStage, logger, urlOf }),
-  );
-  await shutOutFormerStage(plan, primary);
+  const move = plan.create.length > 0 ? moveOnChartServers : moveOnExternalServer;
+  const carried = (await move(plan, primary, (urlOf) => carryData({ from, to, toStage, logger, urlOf }))) ?? {
+    outcome: 'already-done',
+    ownObjects: [],
+  };
   const durationMs = Math.round(performance.now() - startedAtMs);
   if (carried.ownObjects.length > 0)
     logger.warn(

@@ -10,7 +10,7 @@ export const planSchema = z.object({
   from: placement,
   to: placement,
   toStage: z.int(),
-  /** HOST:PORT of each server that may be the primary. */
+  /** HOST:PORT of each server: the primary, and the replicas that serve reads. */
   servers: z.array(z.string()).min(1),
   /** Databases to create as the role `postgres`. Empty on an external server, whose administrator creates them. */
   create: z.array(database),
@@ -21,6 +21,9 @@ export const planSchema = z.object({
 });
 
 export type Plan = z.infer<typeof planSchema>;
+
+/** Carries the data, given a connection string for each database. */
+export type Carry<Result> = (urlOf: (database: string) => string) => Promise<Result>;
 
 export function passwordFileOf({ passwordFolder }: Plan, role: string): string {
   return join(passwordFolder, `${role}.password`);

@@ -17,6 +17,8 @@
 #
 # The file `databases` beside this script lists the databases (`orders inventory`). Each one belongs to a role
 # with the same name. When the list or a password changes, the primary updates its roles without a restart.
+# While the orders of another stage have not moved, the databases of a new stage stay closed, unless the file
+# `leave-data` exists beside this script.
 #
 # A change of this file reaches a running server only with another `tristate/script` in templates/postgres.yaml.
 set -u -o pipefail
@@ -24,6 +26,10 @@ set -u -o pipefail
 readonly folder=${PGDATA:?}
 readonly volume=${folder%/*}
 readonly databases=${BASH_SOURCE[0]%/*}/databases
+readonly leave_data=${BASH_SOURCE[0]%/*}/leave-data
+# The comments of a closed database. services/evolve/moved-databases.ts reads and writes them too.
+readonly moved_comment='closed: its data has moved to a later stage'
+readonly waiting_comment='closed: it waits for the data of another stage'
 readonly had_data=${HAD_DATA:-${BASH_SOURCE[0]%/*}/had-data}
 readonly passwords=${SECRETS:-/run/tristate}/database
 readonly admin_token=${SECRETS:-/run/tristate}/secrets/admin-token
@@ -73,8 +79,8 @@ pgpass_field() { sed 's/[\\:]/\\&/g' <<<"$1"; }
 
 password_of() { read_secret "$passwords/$1.password"; }
 has_password() { [ -s "$passwords/$1.password" ]; }
-# Changes with the list of databases and with each password.
-source_of_roles() { sha256sum "$databases" "$passwords"/*.password 2>/dev/null; }
+# Changes with the list of databases, with `leave-data`, and with each password.
+source_of_roles() { sha256sum "$databases" "$leave_data" "$passwords"/*.password 2>/dev/null; }
 host_of() { local address; address=$(address_of "$1"); echo "${address%:*}"; }
 port_of() { local address; address=$(address_of "$1"); echo "${address##*:}"; }
 address_of() { tr ',' '\n' <<<"$MEMBERS" | sed -n "s/^$1=//p"; }
@@ -333,28 +339,35 @@ write_replicator_password() {
     mv "$PGPASSFILE.new" "$PGPASSFILE"
 }
 
+# Runs the statements of its input as the superuser, in this database. `create_roles` sets `listed`.
+ask() {
+  psql -X -Atq -v ON_ERROR_STOP=1 -v moved="$moved_comment" -v waiting="$waiting_comment" -v listed="$listed" \
+    -h "$scratch" -U postgres -d "$1"
+}
+# For `ask`: the databases of all stages, and the condition that the data of the current database has moved.
+readonly owned="(SELECT datname, rolcanlogin, datname = ANY (string_to_array(:'listed', ' ')) AS is_listed,
+    has_database_privilege(datdba, datname, 'CONNECT') AS is_open,
+    coalesce(shobj_description(pg_database.oid, 'pg_database'), '') AS mark
+  FROM pg_database JOIN pg_roles ON pg_roles.oid = datdba AND rolname = datname
+  WHERE datallowconn AND NOT rolsuper AND datname ~ '^[a-z][a-z0-9_]*$') AS owned"
+readonly has_moved="EXISTS (SELECT FROM pg_namespace
+  WHERE nspname = 'evolve_fence' AND obj_description(oid, 'pg_namespace') = 'source')"
+
 # Keeps the services out of each database whose data has moved, by taking CONNECT from its owner, as
 # services/evolve/moved-databases.ts does. This function adds the databases that the Job of 0.10.0 has left, whose owners
 # only lack LOGIN, and those that an operator has opened, once the shop has left their stage again.
 close_moved_databases() {
-  local name comment='closed: its data has moved to a later stage' names
-  ask() { psql -X -Atq -v ON_ERROR_STOP=1 -v name="${name-}" -v comment="$comment" -v listed="$(tr -s '[:space:]' ' ' <"$databases")" \
-    -h "$scratch" -U postgres -d "$1"; }
-  local owned="(SELECT datname, rolcanlogin, datname = ANY (string_to_array(:'listed', ' ')) AS is_listed,
-      has_database_privilege(datdba, datname, 'CONNECT') AS is_open,
-      shobj_description(pg_database.oid, 'pg_database') IS NOT DISTINCT FROM :'comment' AS is_marked
-    FROM pg_database JOIN pg_roles ON pg_roles.oid = datdba AND rolname = datname
-    WHERE datallowconn AND NOT rolsuper) AS owned"
-  names=$(ask postgres <<<"SELECT datname FROM $owned WHERE NOT is_marked AND NOT (is_listed AND rolcanlogin)") || return 1
-  for name in $(grep -x '[a-z][a-z0-9_]*' <<<"$names"); do
-    ask "$name" <<'SQL' || return 1
-SELECT format('REVOKE CONNECT ON DATABASE %1$I FROM %1$I, PUBLIC; COMMENT ON DATABASE %1$I IS %2$L', :'name', :'comment')
-FROM pg_namespace WHERE nspname = 'evolve_fence' AND obj_description(oid, 'pg_namespace') = 'source' \gexec
+  local name names
+  names=$(ask postgres <<<"SELECT datname FROM $owned WHERE mark <> :'moved' AND NOT (is_listed AND rolcanlogin)") || return 1
+  for name in $names; do
+    ask "$name" <<SQL || return 1
+SELECT format('REVOKE CONNECT ON DATABASE %1\$I FROM %1\$I, PUBLIC; COMMENT ON DATABASE %1\$I IS %2\$L', current_database(), :'moved')
+WHERE $has_moved \gexec
 SQL
   done
   names=$(ask postgres <<SQL
-SELECT format('COMMENT ON DATABASE %I IS NULL', datname) FROM $owned WHERE is_marked AND is_listed AND is_open \gexec
-SELECT datname FROM $owned WHERE is_marked AND is_listed;
+SELECT format('COMMENT ON DATABASE %I IS NULL', datname) FROM $owned WHERE mark = :'moved' AND is_listed AND is_open \gexec
+SELECT datname FROM $owned WHERE mark = :'moved' AND is_listed;
 SQL
   ) || return 1
   for name in $names; do
@@ -363,17 +376,54 @@ SQL
   done
 }
 
+# Prints the databases with a table of orders, among those that meet this condition on `owned`.
+find_orders() {
+  local names name
+  names=$(ask postgres <<<"SELECT datname FROM $owned WHERE mark <> :'waiting' AND $1 ORDER BY datname") || return 1
+  for name in $names; do
+    ask "$name" <<<"SELECT current_database() WHERE to_regclass('orders.orders') IS NOT NULL" || return 1
+  done
+}
+
+# A stage that has never run here must not open empty beside the orders of another stage. Neither a new release on old
+# volumes nor `helm template` knows of those orders. So its databases are created closed, and the Job opens them when it
+# has carried the data.
+hold_back_new_stage() {
+  local others='' own=''
+  [ -e "$leave_data" ] || others=$(find_orders "NOT is_listed AND mark <> :'moved'") || return 1
+  [ -z "$others" ] || own=$(find_orders is_listed) || return 1
+  if [[ -z $others || -n $own ]]; then
+    ask postgres <<SQL
+SELECT format('GRANT CONNECT ON DATABASE %1\$I TO %1\$I; COMMENT ON DATABASE %1\$I IS NULL', datname)
+FROM $owned WHERE is_listed AND mark = :'waiting' \gexec
+SQL
+    return
+  fi
+  # A role gets LOGIN only after its database is closed.
+  ask postgres <<SQL || return 1
+SELECT format('%s ROLE %I NOLOGIN', CASE WHEN to_regrole(quote_ident(name)) IS NULL THEN 'CREATE' ELSE 'ALTER' END, name),
+  format('CREATE DATABASE %1\$I OWNER %1\$I', name)
+FROM string_to_table(:'listed', ' ') AS name WHERE name <> '' AND name NOT IN (SELECT datname FROM pg_database) \gexec
+SELECT format('REVOKE CONNECT ON DATABASE %1\$I FROM %1\$I, PUBLIC; COMMENT ON DATABASE %1\$I IS %2\$L', datname, :'waiting')
+FROM $owned WHERE is_listed AND NOT rolcanlogin \gexec
+SQL
+  say "keeps the databases of this stage closed, because the shop's orders are in ${others//$'\n'/ and }." \
+    'Upgrade with evolve.fromStage set to the stage of that data: see "A stage that stays closed" in docs/reference/kubernetes.md'
+}
+
 # Succeeds if all roles exist. A busy machine may accept connections late.
 create_roles() {
   until pg_isready -q -h "$scratch"; do sleep 0.2; done
   until [ "$(psql -X -At -h "$scratch" -U postgres -d postgres -c 'SELECT pg_is_in_recovery()')" = f ]; do sleep 1; done
-  local sql options='-c synchronous_commit=local -c default_transaction_read_only=off'
-  # First, because the statements below give each listed role LOGIN.
-  PGOPTIONS="$options -c statement_timeout=60s" close_moved_databases || return 1
-  sql=$(role_statements)
   # Without a timeout, a statement that waits for a lock would also delay the next update of the roles.
-  PGOPTIONS="$options -c statement_timeout=60s" \
-    psql -X -q -v ON_ERROR_STOP=1 -h "$scratch" -U postgres -d postgres <<<"$sql" >/dev/null || return 1
+  local -x PGOPTIONS='-c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=60s'
+  local sql listed
+  sql=$(role_statements)
+  # The list can change at any time. In this order, the guards know each database that the statements create.
+  listed=$(tr -s '[:space:]' ' ' <"$databases")
+  # First, because those statements give each listed role LOGIN.
+  close_moved_databases && hold_back_new_stage || return 1
+  ask postgres <<<"$sql" >/dev/null || return 1
   say 'has its roles'
 }
 

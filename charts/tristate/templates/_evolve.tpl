@@ -37,10 +37,15 @@ access to the cluster. Takes $.
 {{- toJson $data -}}
 {{- end -}}
 
-{{/* The same of the shop before this upgrade; {} if it is unknown. Takes $. */}}
+{{/*
+The same of the shop before this upgrade; {} if it is unknown. evolve.fromStage counts unless the installed release shows a
+change of the databases: a stage that PostgreSQL keeps closed is installed, and still needs the data. Takes $.
+*/}}
 {{- define "tristate.formerData" -}}
 {{- $installed := include "tristate.installedData" . -}}
-{{- if or (fromJson $installed) (not .Values.evolve.fromStage) -}}
+{{- $to := (include "tristate.dataOfValues" .Values | fromJson).databases -}}
+{{- $showsChange := not (deepEqual (merge ((fromJson $installed).databases | default dict) $to) $to) -}}
+{{- if or $showsChange (not .Values.evolve.fromStage) -}}
 {{- $installed -}}
 {{- else -}}
 {{- range .Files.Glob (printf "stages/%02d-*.yaml" (int .Values.evolve.fromStage)) -}}

@@ -72,11 +72,20 @@ volumes that a removed release of this name has left, by their component.
 {{- $removed = append $removed $statefulSet.metadata.name -}}
 {{- end -}}
 {{- end -}}
+{{- $hidden := list -}}
+{{- if and $root.Values.evolve.enabled (eq $wanted "separate") -}}
+{{- $ofOrders := (include "tristate.dataOfValues" $root.Values | fromJson).databases.orders | first -}}
+{{- if not (hasKey .volumes (include "tristate.componentOf" (dict "root" $root "database" $ofOrders))) -}}
+{{- $hidden = keys .volumes | sortAlpha -}}
+{{- end -}}
+{{- end -}}
 {{- $changesLayout := and $root.clusters (ne $layout $wanted) -}}
 {{- if and $root.installedClusters $changesLayout -}}
 release {{ $release }} has its data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, or install a second release for a new shop in the layout {{ $wanted }} (docs/reference/kubernetes.md)
 {{- else if and $former $changesLayout -}}
 an earlier release {{ $release }} has left volumes with data in the layout {{ $layout }}, and the servers of the layout {{ $wanted }} would start empty: {{ $keep }}, choose another release name, or delete the volumes with `kubectl delete pvc --selector app.kubernetes.io/instance={{ $release }}`
+{{- else if $hidden -}}
+an earlier release {{ $release }} has left volumes with the data of another stage ({{ join ", " $hidden }}), and the servers of this stage would start empty: install that stage, or set evolve.enabled=false to open stage {{ int $root.Values.stage.number }} without its customers and orders
 {{- else if $removed -}}
 this upgrade would remove PostgreSQL clusters together with their data, because they have no volumes that outlive them (persistence.enabled and persistence.retainOnUninstall): keep the stage and the services that use them, or give up the data with `kubectl delete statefulset {{ join " " $removed }}`
 {{- end -}}

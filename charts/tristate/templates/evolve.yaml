@@ -10,9 +10,12 @@ fails, the former stage stays. So it cannot use the new Secret and NetworkPolici
 {{- $context := dict "root" . "component" "evolve" -}}
 {{- $postgres := .Values.postgres -}}
 {{- $created := ternary (splitList " " (include "tristate.databases" .)) list $postgres.enabled -}}
-{{- $roles := ternary (append $created "postgres") list $postgres.enabled -}}
+{{- $roles := append $created "postgres" | sortAlpha -}}
+{{- if not $postgres.enabled -}}
+{{- $roles = list -}}
 {{- range concat (values $from.databases) (values $to.databases) -}}
 {{- $roles = concat $roles . | uniq | sortAlpha -}}
+{{- end -}}
 {{- end -}}
 {{- $secret := .Values.secrets.existingDatabase -}}
 {{- if and $postgres.enabled (not $secret) }}
@@ -43,6 +46,9 @@ spec:
     - {{- include "tristate.dnsRule" . | nindent 6 }}
     - ports:
         - { protocol: TCP, port: {{ ternary 5432 $postgres.external.port $postgres.enabled }} }
+        {{- if and (not $postgres.enabled) $postgres.external.readHost (ne (int $postgres.external.readPort) (int $postgres.external.port)) }}
+        - { protocol: TCP, port: {{ $postgres.external.readPort }} }
+        {{- end }}
       {{- if $postgres.enabled }}
       to:
         - podSelector:
@@ -52,6 +58,7 @@ spec:
 {{- end }}
 {{- $cluster := include "tristate.serversOf" (dict "root" . "database" (first $to.databases.account)) | fromJson }}
 {{- $servers := regexReplaceAll "postgres-[0-9]+=" $cluster.members "" | default $cluster.address | splitList "," }}
+{{- $servers = append $servers $cluster.readAddress | compact }}
 {{- $plan := dict "from" $from.databases "to" $to.databases "toStage" $to.stage "servers" $servers "create" $created }}
 {{- $_ := set $plan "urlParameters" (include "tristate.databaseTls" . | trimPrefix "?") }}
 {{- $_ = set $plan "passwordFolder" "/run/tristate/database" }}

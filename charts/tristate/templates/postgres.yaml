@@ -1,22 +1,7 @@
 {{- include "tristate.prepareValues" . -}}
-{{- /*
-Tools that only render the chart, such as Argo CD, need secrets.existingKeys, and validation.yaml cannot see their installed
-layout. Kubernetes refuses a change of this object instead, and its sync wave comes before that of all others.
-*/}}
-{{- if and .clusters .Values.secrets.existingKeys }}
----
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ include "tristate.fullname" . }}-layout
-  labels:
-    {{- include "tristate.labels" (dict "root" . "component" "") | nindent 4 }}
-  annotations:
-    argocd.argoproj.io/sync-wave: "-1"
-immutable: true
-data:
-  layout: {{ ternary "shared" "separate" (hasKey .clusters "postgres") }}
-{{- end }}
+{{- /* Argo CD must not remove a cluster whose data would end with it. Helm is refused by tristate.clusterRefusal. */}}
+{{- $outlivesCluster := and .Values.persistence.enabled .Values.persistence.retainOnUninstall }}
+{{- $pruneGuard := ternary dict (dict "argocd.argoproj.io/sync-options" "Prune=false") $outlivesCluster }}
 {{- range $component, $databases := .clusters }}
 {{- with $ }}
 {{- $context := dict "root" . "component" $component }}
@@ -35,9 +20,16 @@ metadata:
   name: {{ $name }}
   labels:
     {{- include "tristate.labels" $context | nindent 4 }}
+  {{- with $pruneGuard }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 data:
   # A file instead of environment variables: a stage with more databases does not restart the servers.
   databases: {{ join " " $databases | quote }}
+  {{- if not .Values.evolve.enabled }}
+  leave-data: "yes"
+  {{- end }}
   {{- /* `helm upgrade --force` replaces this object, so it must repeat the key of remember-data.yaml. */}}
   {{- with include "tristate.hadData" (dict "root" . "name" $name) }}
   had-data: {{ quote . }}
@@ -51,6 +43,10 @@ metadata:
   name: {{ $name }}
   labels:
     {{- include "tristate.labels" $context | nindent 4 }}
+  {{- with $pruneGuard }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -67,6 +63,10 @@ metadata:
   name: {{ $name }}
   labels:
     {{- include "tristate.labels" $context | nindent 4 }}
+  {{- with $pruneGuard }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ add 1 (int .Values.postgres.replicas) }}

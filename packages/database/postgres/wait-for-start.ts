@@ -59,7 +59,8 @@ export async function untilReachable<T>(
 }
 
 const closedAdvice =
-  'If the shop was rolled back, the data of this database has moved to a later stage. Upgrade to that stage again: see "After a rollback" in docs/reference/kubernetes.md.';
+  'The data of the shop belongs to another stage. Upgrade to that stage again if the shop was rolled back, and otherwise ' +
+  'upgrade with evolve.fromStage set to that stage: see "Carry the data to a later stage" in docs/reference/kubernetes.md.';
 
 /** Errors of pg for a failed or broken connection have no SQLSTATE. */
 const brokenConnection = /timeout|terminated|ECONN|EPIPE|ETIMEDOUT|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH/;

@@ -22,7 +22,12 @@ import { loadChecks } from './load-checks.js';
 import { loseRecordWhileServersAreDown } from './lost-record-check.js';
 import { useOperatorDatabase } from './operator-database.js';
 import { openCustomer, orderDuring } from './order-during.js';
-import { checkPersistence, deleteServersByForce, loseVolumes } from './persistence-check.js';
+import {
+  checkPersistence,
+  deleteServersByForce,
+  installLaterStageOnOldVolumes,
+  loseVolumes,
+} from './persistence-check.js';
 import { allReady, pods, replaced } from './pods.js';
 import { deletePrimary, findPrimary } from './primary.js';
 import { withoutProbeKills } from './probe-kills.js';
@@ -99,6 +104,11 @@ export class ChartChecks {
       [
         'persistence: data survives deleted pods and a new installation',
         checkPersistence,
+        { installation: false },
+      ],
+      [
+        'persistence: data of an earlier stage keeps a new installation closed',
+        installLaterStageOnOldVolumes,
         { installation: false },
       ],
       [

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { kubectl, linesOf, pollLater, tristate } from './commands.js';
+import { helm, kubectl, linesOf, pollLater, tristate } from './commands.js';
 import { backUp, restoreBackup } from './guide-commands.js';
 import { openCustomer, orderDuring } from './order-during.js';
 import { allReady, ofShop, pods, replaced } from './pods.js';
 import { findPrimary } from './primary.js';
-import { findUrl, installRelease, uninstall } from './release.js';
+import { findUrl, installRelease, nodePort, uninstall } from './release.js';
 
 const deadlineMs = 300_000;
 const ofData = `${ofShop},app.kubernetes.io/component in (postgres,store,database-failover)`;
@@ -78,4 +78,40 @@ export async function checkPersistence(): Promise<string> {
   await tristate('verify');
   const claims = linesOf(await kubectl('get', 'persistentvolumeclaims', '--output', 'name'));
   return `${customer.confirmed.length} orders kept on ${claims.length} volumes`;
+}
+
+/** The chart cannot see which stage has left the volumes, so PostgreSQL keeps the later stage closed. */
+export async function installLaterStageOnOldVolumes(): Promise<void> {
+  await uninstall();
+  await installRelease(chartFolder, '--values', `${chartFolder}/stages/04-load-balancer.yaml`);
+  let url = await findUrl();
+  const customer = await openCustomer(() => url, { usesSession: false });
+  assert.equal((await customer.order()).status, 'CONFIRMED');
+
+  await uninstall({ keepsVolumes: true });
+  const later = ['--values', `${chartFolder}/stages/08-database-split.yaml`, '--set', nodePort];
+  await helm('install', 'shop', chartFolder, ...later);
+  for (const component of ['postgres', 'monolith'])
+    await waitUntil(`the advice of ${component}`, deadlineMs, async () => {
+      const selector = `app.kubernetes.io/component=${component}`;
+      const log = await kubectl('logs', '--selector', selector, '--tail', '-1').catch(String);
+      return log.includes('evolve.fromStage') || pollLater();
+    });
+
+  await helm(
+    'upgrade',
+    'shop',
+    chartFolder,
+    ...later,
+    '--set',
+    'evolve.fromStage=4',
+    '--wait',
+    '--timeout',
+    '10m',
+  );
+  url = await findUrl();
+  for (const { connection } of customer.accounts) assert.ok(await connection.logIn(), 'the account is lost');
+  assert.equal((await customer.order()).status, 'CONFIRMED');
+  await customer.requireCorrectBooks();
+  await tristate('verify');
 }

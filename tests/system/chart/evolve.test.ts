@@ -61,7 +61,7 @@ describe('a change of the stage with no option set', () => {
     expect(Object.keys(ofJob)).toEqual(
       expect.arrayContaining(['postgres.password', 'shop_order_2.password']),
     );
-    expect(ofJob['shop.password']).toBe('UkFORE9N');
+    expect(ofJob['postgres.password']).toBe('UkFORE9N');
     expect(ofRelease).toMatchObject(ofJob);
   });
 
@@ -80,6 +80,11 @@ describe('a change of the stage with no option set', () => {
     });
   });
 
+  it('takes evolve.fromStage for an installed stage that lacks its data, but not against an installed change', () => {
+    expect(planOf(upgrade(services, services, '--set', 'evolve.fromStage=7')).from).toEqual(shared);
+    expect(planOf(upgrade(split, services, '--set', 'evolve.fromStage=7')).from).toEqual(sharded);
+  });
+
   it('jumps over several stages', () => {
     const outcome = upgrade('stages/01-single.yaml', services);
     expect(planOf(outcome)).toMatchObject({ from: shared, to: ofServices, toStage: 10 });
@@ -95,7 +100,9 @@ describe('a change of the stage with no option set', () => {
 
 it('evolve.enabled=false leaves the customers behind, with a warning', () => {
   const outcome = upgrade(cache, split, '--set', 'evolve.enabled=false');
+  const letsServersOpen = ({ objects }) => objects.some(({ data }) => data?.['leave-data'] !== undefined);
   expect(jobOf(outcome)).toBeUndefined();
+  expect([outcome, upgrade(cache, split)].map(letsServersOpen)).toEqual([true, false]);
   expect(outcome.warnings).toEqual([
     expect.stringMatching(/^! .* orders of stage 7 have stayed.*\n {2}`helm rollback`/),
   ]);

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import { newSecrets } from '#cli/commands/secrets.js';
 import { workloadsOf } from './pods.js';
@@ -77,5 +78,64 @@ describe('a release with existing Secrets', () => {
     expect(Object.keys(secrets.get('shop-database') ?? {})).toEqual(
       expect.arrayContaining(keysOf('tristate-database')),
     );
+  });
+});
+
+describe('a sync that cannot see the installed release', () => {
+  const [apart, replicated, cache, split, applications, services] = [
+    '02-database-apart',
+    '05-read-write-split',
+    '07-cache',
+    '08-database-split',
+    '09-application-split',
+    '10-services',
+  ].map((name) => `stages/${name}.yaml`);
+  const separate = 'postgres.layout="separate"';
+  const noVolumes = 'persistence.enabled=false';
+  const external = 'ci/managed-databases-values.yaml';
+  const objectsFor = ([file, ...sets]) => objectsOf(render(file, ...names, ...sets));
+  const optionsOf = ({ metadata }) => metadata.annotations?.['argocd.argoproj.io/sync-options'];
+
+  /** The immutable objects that Argo CD would patch, which Kubernetes refuses. */
+  function refusals(from, to) {
+    const installed = new Map(
+      objectsFor(from).flatMap((one) => (one.immutable ? [[one.metadata.name, one.data]] : [])),
+    );
+    return objectsFor(to)
+      .filter((one) => installed.has(one.metadata.name) && optionsOf(one) !== 'Force=true,Replace=true')
+      .filter(({ metadata, data }) => !isDeepStrictEqual(installed.get(metadata.name), data))
+      .map(({ metadata }) => metadata.name);
+  }
+
+  it.each([
+    [[cache], [split], ['tristate-databases']],
+    [[services], [cache], ['tristate-databases']],
+    [[applications, separate], [services, separate], ['tristate-databases']],
+    [[external, 'services.order.database="former"'], [external], ['tristate-databases']],
+    [[apart, noVolumes], [replicated, noVolumes], ['tristate-servers-without-volumes']],
+    [[apart], [cache], []],
+    [[split], [applications], []],
+    [[cache], [services, 'evolve.fromStage=7'], []],
+    [[cache], [services, 'evolve.enabled=false'], []],
+  ])('from %j to %j is refused by %j', (from, to, expected) => {
+    expect(refusals(from, to)).toEqual(expected);
+  });
+
+  it('prunes no cluster whose data would end with it', () => {
+    const ofServers = (...sets) =>
+      objectsFor([services, separate, ...sets])
+        .filter(({ kind, metadata }) => kind === 'StatefulSet' && metadata.name.endsWith('-postgres'))
+        .map(optionsOf);
+    expect(new Set(ofServers(noVolumes))).toEqual(new Set(['Prune=false']));
+    expect(new Set(ofServers('persistence.retainOnUninstall=false'))).toEqual(new Set(['Prune=false']));
+    expect(new Set(ofServers())).toEqual(new Set([undefined]));
+  });
+
+  it('leaves Helm, which sees the release, no object that it could not change', () => {
+    const copy = new ChartCopy();
+    copy.install(...objectsFor([cache]));
+    const immutable = objectsOf(copy.template(...names).output).filter((one) => one.immutable);
+    copy.remove();
+    expect(immutable.map(({ metadata }) => metadata.name)).toEqual(['tristate-layout']);
   });
 });

@@ -140,14 +140,14 @@ describe('an upgrade', () => {
 });
 
 describe('a new release beside volumes', () => {
-  const claimOf = (release) => ({
+  const claimOf = (release, component = 'postgres') => ({
     kind: 'PersistentVolumeClaim',
     metadata: {
-      name: `data-${release}-postgres-1`,
+      name: `data-${release}-${component}-1`,
       labels: {
         'app.kubernetes.io/name': 'tristate',
         'app.kubernetes.io/instance': release,
-        'app.kubernetes.io/component': 'postgres',
+        'app.kubernetes.io/component': component,
       },
     },
   });
@@ -156,6 +156,13 @@ describe('a new release beside volumes', () => {
     const errorsOf = (release, ...sets) => renderOver([claimOf(release)], services, ...sets).errors;
     expect(errorsOf('tristate', separate)).toContain('has left volumes with data in the layout shared');
     expect([errorsOf('tristate'), errorsOf('other', separate)]).toEqual(['', '']);
+  });
+
+  it('is refused if they are the clusters of another stage', () => {
+    const claims = [claimOf('tristate', 'shop-order-1-postgres')];
+    const errorsOf = (file, ...sets) => renderOver(claims, file, separate, ...sets).errors;
+    expect(errorsOf(services)).toContain('data of another stage (shop-order-1-postgres)');
+    expect([errorsOf(applications), errorsOf(services, 'evolve.enabled=false')]).toEqual(['', '']);
   });
 });
 

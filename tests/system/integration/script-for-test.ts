@@ -150,6 +150,10 @@ export class ScriptForTest {
     renameSync(`${place}.new`, place);
   }
 
+  removeFile(file: string): void {
+    rmSync(path.join(this.folder, file));
+  }
+
   listDatabases(...names: string[]): void {
     this.write('script/databases', names.join(' '));
   }

@@ -9,8 +9,10 @@ function wholeNumber(min: number, max: number) {
     .pipe(z.int().min(min).max(max));
 }
 
+export const defaultPageSize = 20;
+
 /** Query parameters of all lists: `page` from 1, `pageSize` up to 100. */
 export const paging = {
   page: wholeNumber(1, 1_000_000).default(1),
-  pageSize: wholeNumber(1, 100).default(20),
+  pageSize: wholeNumber(1, 100).default(defaultPageSize),
 };

@@ -4,6 +4,8 @@ import { AdaptiveLimit } from './adaptive-limit.js';
 export interface Applicant {
   /** True if the request may get a stale response instead of a rejection. */
   readonly mayBeStale: boolean;
+  /** True for a page with more items than the default. */
+  readonly isLarge?: boolean;
   start(): void;
   reject(): void;
 }
@@ -50,7 +52,8 @@ const smoothing = 1 / 32;
 /**
  * The requests of one kind. They start in the order of their arrival, and are rejected only when they have waited so long
  * that their response would be late. So a client that waits for each response is slowed down, instead of being rejected
- * and returning at once. Pure: callers pass the time.
+ * and returning at once. Large pages wait apart, and take turns with the other requests, so that a flood of either leaves the
+ * other a share. Pure: callers pass the time.
  */
 export class RequestQueue {
   inFlight = 0;
@@ -60,6 +63,8 @@ export class RequestQueue {
   /** Since when requests have been waiting without a break. */
   private standsSinceMs: number | undefined;
   private readonly tickets: Ticket[] = [];
+  private readonly largeTickets: Ticket[] = [];
+  private isTurnOfLarge = false;
   private usualMs = 0;
 
   constructor(private readonly options: RequestQueueOptions) {
@@ -72,7 +77,7 @@ export class RequestQueue {
   }
 
   get waiting(): number {
-    return this.tickets.length;
+    return this.tickets.length + this.largeTickets.length;
   }
 
   get isFull(): boolean {
@@ -83,7 +88,7 @@ export class RequestQueue {
     const ticket = new Ticket(applicant, nowMs);
     const { maxInFlight, sheds } = this.options;
     if (this.waiting >= maxInFlight * maxWaitingFactor && sheds()) applicant.reject();
-    else this.tickets.push(ticket);
+    else (applicant.isLarge === true ? this.largeTickets : this.tickets).push(ticket);
     return ticket;
   }
 
@@ -98,11 +103,11 @@ export class RequestQueue {
     const maxWaitMs = sheds() ? Math.max(inTimeMs * minWaitShare, inTimeMs - this.usualMs) : Infinity;
     const allowsStale = isPaced || this.isFull;
     let started = 0;
-    for (let ticket = this.tickets[0]; ticket !== undefined; ticket = this.tickets[0]) {
+    for (;;) {
+      const ticket = this.takeNext(started < maxStarts && !this.isFull, nowMs, maxWaitMs);
+      if (ticket === undefined) break;
       const waitedMs = nowMs - ticket.arrivedAtMs;
       const isOverdue = waitedMs > maxWaitMs;
-      if (ticket.holders > 0 && !isOverdue && (started >= maxStarts || this.isFull)) break;
-      this.tickets.shift();
       if (ticket.holders === 0) continue;
       if (isOverdue || waitedMs > inTimeMs * lateShare) {
         this.lateAtMs = nowMs;
@@ -130,6 +135,18 @@ export class RequestQueue {
     if (Math.min(tookMs, this.usualMs) > this.options.inTimeMs * lateShare) this.lateAtMs = nowMs;
     this.limit.recordWork(ticket.startedAtMs, nowMs, this.inFlight);
     this.inFlight -= 1;
+  }
+
+  /** Takes a ticket out of the queue. Unless `mayStart`, that is only a ticket that is overdue, or whose caller has left. */
+  private takeNext(mayStart: boolean, nowMs: number, maxWaitMs: number): Ticket | undefined {
+    for (let tried = 0; tried < 2; tried += 1) {
+      const tickets = this.isTurnOfLarge ? this.largeTickets : this.tickets;
+      this.isTurnOfLarge = !this.isTurnOfLarge;
+      const first = tickets[0];
+      if (first !== undefined && (mayStart || first.holders === 0 || nowMs - first.arrivedAtMs > maxWaitMs))
+        return tickets.shift();
+    }
+    return undefined;
   }
 
   /** An overdue request takes no place, since it may only look into the cache. */

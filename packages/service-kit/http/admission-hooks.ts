@@ -1,4 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { defaultPageSize } from '#contract/openapi/paging.js';
 import type { Admission, RequestKind } from '../overload/admission.js';
 import type { Ticket } from '../overload/request-queue.js';
 import type { Metrics } from '../metrics/metrics.js';
@@ -30,7 +31,8 @@ export function admitRequest(
     metrics.problems.inc({ code: problem.code });
     sendProblem(reply, problem);
   };
-  request.ticket = admission.enter(kind, { mayBeStale: route === degradable, start, reject });
+  const isLarge = Number((request.query as { pageSize?: string }).pageSize) > defaultPageSize;
+  request.ticket = admission.enter(kind, { mayBeStale: route === degradable, isLarge, start, reject });
   reply.raw.once(endEvent, () => admission.release(kind, request.ticket));
 }
 

@@ -116,14 +116,19 @@ describe('the front door', () => {
       return lines.slice(0, lines.indexOf('\n    }')).match(/limit_conn (?!pipelined).*;/g) ?? [];
     };
     expect(limitsOf('~ "^/api/orders(/|$)"')).toEqual([
+      'limit_conn large_pages 192;',
       'limit_conn order_reads 1408;',
       'limit_conn orders 192;',
     ]);
     // With these reserves at two instances, the sums are 1536 and 256.
     expect(rendered).toMatch(/upstream order_reads_reserve {[^}]+max_conns=64;/);
     expect(rendered).toMatch(/upstream orders_reserve {[^}]+max_conns=32;/);
-    expect(limitsOf('@account_with_body')).toContain('limit_conn passwords 400;');
-    expect(limitsOf('@order_overloaded')).toEqual(['limit_conn order_reads 128;', 'limit_conn orders 192;']);
+    expect(limitsOf('@account_with_body')).toContain('limit_conn passwords 100;');
+    expect(limitsOf('@order_overloaded')).toEqual([
+      'limit_conn large_pages 16;',
+      'limit_conn order_reads 128;',
+      'limit_conn orders 192;',
+    ]);
     expect(/location ~ "\^\/control[^}]+limit_conn/.test(renderFrontDoor(services))).toBe(false);
   });
 

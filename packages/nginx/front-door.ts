@@ -198,7 +198,6 @@ function serverLines(door: SplitDoor): string[] {
       'server_name _;',
       '',
       ...realAddressLines(door),
-      ...closingLines(door),
       ...pressureLines(door),
       ...(door.limits?.enabled === true ? bodyServerLines : []),
       ...(addedOf(door).length > 0 ? addedServerLines : []),
@@ -206,6 +205,8 @@ function serverLines(door: SplitDoor): string[] {
       '',
       ...frontDoorProblems.flatMap(({ from, status }) => errorPageLines(door, from, status)),
       '',
+      // Its `rewrite` skips each later `set` of the server, and an error page without an address would be a redirect.
+      ...closingLines(door),
       'location = /healthz {',
       '  default_type application/json;',
       '  add_header X-Served-By front-door always;',

@@ -39,6 +39,12 @@ const passedOn = {
 /** The share of the requests that an instance runs at once, which is moved from `limit_conn` to a reserve. */
 const reservedShare = 0.5;
 
+/**
+ * A page above the default of 20 items costs up to five times as much, and can be too large for the socket of a client that does
+ * not read. So the large pages of each list have places of their own, as a share of those of the other reads.
+ */
+const largePages = { share: 1 / 8, sizes: String.raw`0*(2[1-9]|[3-9]\d|[1-9]\d\d+)` };
+
 /** Of all services together. Otherwise each client that does not read could start a long series of requests. */
 const maxPipelined = 64;
 
@@ -70,9 +76,14 @@ export function limitZoneLines(door: Limited): string[] {
     '  "~^POST /api/(tokens|accounts)/?$" password;',
     '  default "";',
     '}',
+    'map "$counted_read $arg_pageSize $uri" $counted_large_page {',
+    String.raw`  "~^read. ${largePages.sizes} /api/(?<large_list>\w{1,32})" $large_list;`,
+    '  default "";',
+    '}',
     'map $pipe $counted_pipelined { p pipelined; }',
+    zoneLine('large_pages', '$counted_large_page'),
     zoneLine('pipelined', '$counted_pipelined'),
-    ...services.map((service) => zoneLine(readZone(service), '$counted_read')),
+    ...services.map((service) => zoneLine(readZone(service), '$counted_read$counted_large_page')),
     ...(services.includes('order') ? [zoneLine('orders', '$counted_order')] : []),
     ...(services.includes('account') ? passwordZoneLines : []),
     'limit_conn_status 503;',
@@ -139,11 +150,12 @@ function connectionLimits(
   return [
     ...(ignoresClientAbort(door, service) ? ['proxy_ignore_client_abort on;'] : []),
     `limit_conn pipelined ${maxPipelined};`,
+    `limit_conn large_pages ${Math.ceil(reads * largePages.share)};`,
     ...limitTo(reads, readZone(service), '$counted_read', reservedReads),
     ...(service === 'order'
       ? limitTo(orders, 'orders', '$counted_order', reservedOf(limits.ordersInFlight))
       : []),
-    ...(service === 'account' ? passwordLimitLines : []),
+    ...(service === 'account' ? passwordLimitLines(copies) : []),
   ];
 }
 

@@ -5,21 +5,41 @@
  */
 import { zoneSize } from './zone-size.js';
 
-/** Covers the requests that wait in two instances. */
-const maxInFlight = 400;
+/**
+ * For each instance, once for callers with a device cookie or a token, and once for all others. An instance starts 100 a
+ * second and lets them wait for 2 s, so it rejects none of them, even behind two front doors.
+ */
+const maxInFlight = 50;
+/** One address can take only this share of those places. */
+const maxShareOfAddress = 0.5;
 const rejections = { perSecond: 1_000, maxWaiting: 10_000 };
 
 /** For the http block. */
 export const passwordZoneLines = [
-  `limit_conn_zone $counted_password zone=passwords:${zoneSize};`,
+  '# Only an instance can verify the cookie or the token.',
+  'map "$counted_password $has_device_cookie$http_authorization" $password_callers {',
+  String.raw`  "~^password \S" returning;`,
+  '  "~^password" new;',
+  '  default "";',
+  '}',
+  'map $http_cookie $has_device_cookie { "~(^|; *)tristate-device=" 1; }',
+  'map $password_callers $password_address {',
+  '  "" "";',
+  '  default $password_callers$binary_remote_addr;',
+  '}',
+  `limit_conn_zone $password_callers zone=passwords:${zoneSize};`,
+  `limit_conn_zone $password_address zone=passwords_of_address:${zoneSize};`,
   `limit_req_zone $counted_password zone=password_rejections:${zoneSize} rate=${rejections.perSecond}r/s;`,
 ];
 
 /** For each location of the account service. */
-export const passwordLimitLines = [
-  `limit_conn passwords ${maxInFlight};`,
-  'if ($counted_password) { set $reserve @password_rejected; }',
-];
+export function passwordLimitLines(instances: number): string[] {
+  return [
+    `limit_conn passwords_of_address ${instances * maxInFlight * maxShareOfAddress};`,
+    `limit_conn passwords ${instances * maxInFlight};`,
+    'if ($counted_password) { set $reserve @password_rejected; }',
+  ];
+}
 
 /** For the server block. */
 export const passwordRejectionLines = [

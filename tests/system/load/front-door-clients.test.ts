@@ -3,6 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { hasKeepAliveMinimum } from '#launcher/servers/nginx.js';
 import { findServer } from '#launcher/system/find-server.js';
+import { itIf } from '../../support/run/it-if.js';
 import { FrontDoorForTest } from './front-door-for-test.js';
 
 const stalledCount = 5_000;
@@ -21,8 +22,8 @@ afterEach(async () => {
   await door.close();
 });
 
-async function send(text: string): Promise<Socket> {
-  const socket = connect(door.port, '127.0.0.1').on('error', () => undefined);
+async function send(text: string, localAddress = '127.0.0.1'): Promise<Socket> {
+  const socket = connect({ port: door.port, host: '127.0.0.1', localAddress }).on('error', () => undefined);
   sockets.push(socket);
   await once(socket, 'connect');
   socket.write(text);
@@ -56,13 +57,56 @@ it('still rejects the complete orders above the limit', async () => {
   expect(await Promise.all(held)).not.toContain('503');
 });
 
-it('rejects the log-ins above their own limit with a problem document, and still passes orders on', async () => {
-  door.ignores = (_, { url }) => url === '/api/tokens';
-  const logIn = 'POST /api/tokens HTTP/1.1\r\nHost: shop\r\nContent-Length: 2\r\n\r\n{}';
-  for (let count = 0; count < 400; count += 1) await send(logIn);
-  await door.until(() => door.asked === 400);
-  expect(String(await once(await send(logIn), 'data'))).toMatch(/^HTTP.1.1 503 [^]*"overloaded"/);
+const logIn = (header = ''): string =>
+  `POST /api/tokens HTTP/1.1\r\nHost: shop\r\n${header}Content-Length: 2\r\n\r\n{}`;
+const replyTo = async (text: string, from?: string): Promise<string> =>
+  String(await once(await send(text, from), 'data'));
+
+/** Sends log-ins that the instances never answer, and waits until they have arrived. */
+async function floodLogIns(count: number, from?: string): Promise<void> {
+  door.ignores = (_, { headers }) => headers['x-flood'] !== undefined;
+  const before = door.asked;
+  for (let sent = 0; sent < count; sent += 1) await send(logIn('X-Flood: 1\r\n'), from);
+  await door.until(() => door.asked === before + count);
+}
+
+it('rejects a flood of log-ins with a problem document, and still passes on orders and returning customers', async () => {
+  await floodLogIns(50);
+  expect(await replyTo(logIn())).toMatch(/^HTTP.1.1 503 [^]*"overloaded"/);
+  for (const proof of ['Cookie: theme=dark; tristate-device=a.b', 'Authorization: Bearer a'])
+    expect(await replyTo(logIn(`${proof}\r\n`))).toMatch(/^HTTP.1.1 200/);
   expect(await countServed()).toBe(100);
+});
+
+// macOS has only one loopback address.
+itIf(process.platform === 'linux')('lets one address take half of the places for log-ins', async () => {
+  await floodLogIns(50);
+  expect(await replyTo(logIn(), '127.0.0.2')).toMatch(/^HTTP.1.1 200/);
+  await floodLogIns(50, '127.0.0.2');
+  expect(await replyTo(logIn(), '127.0.0.3')).toMatch(/^HTTP.1.1 503/);
+});
+
+it('serves orders and pages while a flood of large pages hangs in the instances', async () => {
+  door.ignores = (_, { url }) => url?.endsWith('pageSize=100') === true;
+  const large = 'GET /api/products?page=2&pageSize=100 HTTP/1.1\r\nHost: shop\r\n\r\n';
+  // An eighth of the 1,152 places for reads, and the reserve.
+  const passedOn = 144 + 96;
+  for (let count = 0; count < passedOn; count += 1) await send(large);
+  await door.until(() => door.asked === passedOn);
+  expect(await replyTo(large)).toMatch(/^HTTP.1.1 503/);
+  expect(await replyTo(large.replace('100', '20'))).toMatch(/^HTTP.1.1 200/);
+  expect(await countServed()).toBe(100);
+});
+
+it('rejects with a problem document also while connections are being closed for a reload', async () => {
+  door.beginClosing();
+  door.hold();
+  const docs = 'GET /api/docs HTTP/1.1\r\nHost: shop\r\n\r\n';
+  // The documentation has no reserve.
+  const limit = 1_152 - 96;
+  for (let count = 0; count < limit; count += 1) await send(docs);
+  await door.until(() => door.asked === limit);
+  expect(await replyTo(docs)).toMatch(/^HTTP.1.1 503 [^]*"overloaded"/);
 });
 
 it('rejects a chunked body that is too large with a problem document', async () => {

@@ -10,6 +10,7 @@ import { errorLogArguments, hasKeepAliveMinimum, inheritedMaxOpenFiles } from '#
 import { findFreePorts } from '#launcher/system/ports.js';
 import { listProcesses } from '#launcher/system/process-table.js';
 import type { OverloadConfig } from '#service-kit/config/process-config.js';
+import { closingFile } from '#nginx/closing.js';
 import { renderFrontDoor } from '#nginx/front-door.js';
 import { PressureFiles } from '#nginx/pressure-files.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
@@ -99,6 +100,11 @@ export class FrontDoorForTest {
     // respond.
     let seen = 0;
     await this.until(async () => (seen = (await this.strategy()) === strategy ? seen + 1 : 0) >= timesSeen);
+  }
+
+  /** As before a planned reload, each response closes its connection from now on. */
+  beginClosing(): void {
+    writeFileSync(join(this.folder, closingFile), '');
   }
 
   /** Delays all responses of the instances until the returned function is called. */
@@ -206,6 +212,7 @@ export class FrontDoorForTest {
     const text = renderFrontDoor({
       listen: `127.0.0.1:${this.port}`,
       workers: 1,
+      revision: 1,
       hasKeepAliveMinimum: hasKeepAliveMinimum(findServer('nginx')),
       maxOpenFiles: inheritedMaxOpenFiles(),
       upstreamKeepAlive: 16,

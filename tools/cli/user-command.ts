@@ -37,10 +37,10 @@ export function newUserCommand(
     run: async () => {
       output.write(`\n$ ${line}\n`);
       const end = await runProgram(program, args, output, cleanup);
-      output.write(
-        `\n${end.exitCode === 0 ? '✓' : '✗'} the command has ended; the load continues until there is a verdict\n`,
-      );
-      return end;
+      const unfinished = end.exitCode === 0 ? await awaitRollouts(options.release, output) : undefined;
+      const sign = end.exitCode === 0 && unfinished === undefined ? '✓' : '✗';
+      output.write(`\n${sign} the command has ended; the load continues until there is a verdict\n`);
+      return { ...end, ...(unfinished !== undefined && { unfinished }) };
     },
     reopenHost: async () => {
       const { release } = options;
@@ -51,6 +51,23 @@ export function newUserCommand(
       );
     },
   };
+}
+
+/**
+ * A command such as `kubectl set image` ends before the new pods serve, and the verdict would be about the former pods.
+ * @returns why a rollout is not known to have ended, or undefined
+ */
+async function awaitRollouts(
+  release: Release | undefined,
+  output: NodeJS.WriteStream,
+): Promise<string | undefined> {
+  try {
+    await release?.awaitRollouts((workload) => output.write(`… the rollout of ${workload}\n`));
+    return undefined;
+  } catch (error) {
+    if (error instanceof Failure) return error.message;
+    throw error;
+  }
 }
 
 /** Throws if `program` is not an executable, so that a mistyped command fails before the load starts. */

@@ -2,6 +2,7 @@ import type { Doubt, TrialReport } from '#contract/console/experiment.js';
 import type { JudgedReport } from './outcome-text.js';
 
 function doubtsOfCommand({ command }: TrialReport): Doubt[] {
+  if (command?.unfinished !== undefined) return [{ code: 'command', text: command.unfinished }];
   if (command === undefined || command.exitCode === 0) return [];
   const end =
     command.signal === null ? `failed with exit code ${command.exitCode}` : `was killed by ${command.signal}`;

@@ -134,6 +134,8 @@ export interface LatencyHistogram {
 export interface CommandEnd {
   readonly exitCode: number | null;
   readonly signal: string | null;
+  /** Only in a cluster: why a rollout that the command has started is not known to have ended. */
+  readonly unfinished?: string;
 }
 
 /** The COMMAND of `tristate run FILE -- COMMAND`. `fromMs` and `toMs` count from the start of the measurement. */

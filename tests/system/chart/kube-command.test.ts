@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { findFreePorts } from '#launcher/system/ports.js';
 import { objectsOf, render } from './render.js';
@@ -91,6 +92,34 @@ describe('tristate --kube', () => {
     const { code, output } = await run('--kube', 'shop/other', 'verify');
     expect(output).toContain('Releases in this cluster: shop/tristate.');
     expect(code).toBe(1);
+  });
+
+  it('lets the command of `run watch` end only with the rollouts that it has started', async () => {
+    const [file, next] = [environment.TEST_CLUSTER, path.join(folder, 'next')];
+    const before = readFileSync(file, 'utf8');
+    const cluster = JSON.parse(before);
+    for (const { kind, metadata } of cluster.items)
+      if (kind === 'StatefulSet' && metadata.name === 'tristate-account') metadata.generation = 2;
+    const script = `
+      import { Release } from '#kube/release.js';
+      import { newUserCommand } from '#cli/user-command.js';
+      const cleanup = { interruption: new AbortController().signal, defer: () => undefined };
+      const options = { release: await Release.find('shop/tristate') };
+      console.log(JSON.stringify(await newUserCommand(process.argv.slice(1), options, process.stderr, cleanup).run()));`;
+    const endOf = async (changes) => {
+      writeFileSync(next, JSON.stringify({ ...cluster, ...changes }));
+      const args = ['--input-type=module', '--eval', script, 'cp', next, file];
+      const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: root, env: environment });
+      writeFileSync(file, before);
+      return JSON.parse(stdout);
+    };
+    expect(await endOf({})).toEqual({ exitCode: 0, signal: null });
+    expect(calls().filter((call) => call.startsWith('rollout'))).toEqual([
+      expect.stringContaining('status statefulset/tristate-account'),
+    ]);
+    expect((await endOf({ stalled: ['statefulset/tristate-account'] })).unfinished).toContain(
+      'The rollout of statefulset/tristate-account has not ended',
+    );
   });
 
   describe('forward', () => {

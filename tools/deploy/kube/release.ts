@@ -7,6 +7,8 @@ import { Pods } from './pods.js';
 const metadata = z.object({
   name: z.string(),
   namespace: z.string(),
+  uid: z.string().optional(),
+  generation: z.int().optional(),
   labels: z.record(z.string(), z.string()),
 });
 const volume = z.object({
@@ -28,6 +30,8 @@ const secretSchema = z.object({ data: z.record(z.string(), z.string()) });
 const [instance, component] = ['app.kubernetes.io/instance', 'app.kubernetes.io/component'];
 /** Of all containers that serve HTTP. */
 const containerPort = 8080;
+/** For all rollouts of one command, as `--timeout` in the manual's commands of Helm. */
+const rolloutsTimeoutSeconds = 600;
 const ofTristate = 'app.kubernetes.io/part-of=tristate';
 
 type KubernetesObject = z.infer<typeof objectSchema>;
@@ -85,6 +89,28 @@ export class Release {
         wanted: spec.replicas ?? 0,
       }))
       .filter(({ ready, wanted }) => ready < wanted);
+  }
+
+  /**
+   * Waits until each workload that has been changed or added since this release was found has its new pods ready.
+   * @throws Failure if a rollout has not ended in time
+   */
+  async awaitRollouts(report: (workload: string) => void): Promise<void> {
+    const selector = `${instance}=${this.frontDoor.metadata.labels[instance]},${ofTristate}`;
+    const { items } = await this.kubectl.read(listSchema, 'statefulsets,deployments', '--selector', selector);
+    const versionOf = ({ metadata: { uid, generation } }: KubernetesObject): string => `${uid} ${generation}`;
+    const known = new Set(this.objects.map(versionOf));
+    const deadlineMs = performance.now() + rolloutsTimeoutSeconds * 1_000;
+    for (const changed of items.filter((workload) => !known.has(versionOf(workload)))) {
+      const name = `${changed.kind.toLowerCase()}/${changed.metadata.name}`;
+      const seconds = Math.max(1, Math.round((deadlineMs - performance.now()) / 1_000));
+      report(name);
+      await this.kubectl
+        .run(['rollout', 'status', name, '--timeout', `${seconds}s`], (seconds + 30) * 1_000)
+        .catch((error: Error) => {
+          throw new Failure(`The rollout of ${name} has not ended. ${error.message}`, { cause: error });
+        });
+    }
   }
 
   /** Opens a tunnel to the front door. @returns the address on this machine */

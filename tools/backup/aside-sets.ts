@@ -3,6 +3,7 @@ import { z } from 'zod';
 
 import { Failure } from '#client/failure.js';
 import { isServerFolder } from '#launcher/state/replace-data.js';
+import { countsFile } from '#launcher/state/restore-note.js';
 import type { ClusterBackup } from './backup.js';
 import { clustersOfFolders, listServerFolders, type ServerFolder } from './server-copies.js';
 import { bash, type Shell } from './shell.js';
@@ -37,7 +38,6 @@ export interface AsideSet {
 
 const namePattern = /^(\w+\.)?aside-[\w-]+$/;
 const timeInName = /^aside-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-(\d{3})$/;
-const countsFile = 'orders.json';
 const countsSchema = z.object({
   setAsideAt: z.iso.datetime(),
   serverCount: z.int(),

@@ -123,6 +123,18 @@ describeOnLinux('a single server (needs Linux)', () => {
     expect(ordersOf(await findSets(volumesOf(shop)))).toEqual([1]);
   });
 
+  it.each(['', '{"sour'])(
+    'keeps the way back if the note of a killed restore is damaged: %j',
+    async (text) => {
+      const shop = shopOf([server]);
+      await backUp(shop);
+      server.ask('INSERT INTO orders.orders VALUES (2)', 'first');
+      await expect(restore(shop, killedAfter('start the servers'))).rejects.toThrow('killed');
+      writeFileSync(server.inVolume('restore-note.json'), text);
+      expect(ordersOf((await restore(shop)).own)).toEqual([2, 1]);
+    },
+  );
+
   it('cancels a restore that was killed before anything has moved', async () => {
     const shop = shopOf([server]);
     await backUp(shop);

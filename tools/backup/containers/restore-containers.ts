@@ -5,7 +5,7 @@ import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { groupByCluster } from '#contract/database/cluster-names.js';
-import { restoreNoteSchema, type RestoreNote } from '#launcher/state/restore-note.js';
+import { noteOfSets, restoreNoteSchema, type RestoreNote } from '#launcher/state/restore-note.js';
 import { findSets, listServersOf, type AsideSet, type Volume } from '../aside-sets.js';
 import type { Backup } from '../backup.js';
 import { countOrdersOf } from '../copy-clusters.js';
@@ -69,9 +69,16 @@ export class ContainerSite implements RestoreSite {
   }
 
   async readNote(): Promise<RestoreNote | undefined> {
-    const text = await this.first.shell.run(bash('[ ! -e "$1" ] || cat "$1"', this.notePath));
-    const note = text === '' ? undefined : restoreNoteSchema.safeParse(JSON.parse(text)).data;
-    if (note === undefined || note.phase === 'installed' || (await this.areAllHeld())) return note;
+    const text = await this.first.shell.run(
+      bash('if [ -e "$1" ]; then cat "$1"; else echo none; fi', this.notePath),
+    );
+    if (text === 'none') return undefined;
+    const note = parseNote(text);
+    if (note === undefined) {
+      const sets = (await findSets(this.volumes)).filter(({ isOfRestore }) => isOfRestore);
+      return noteOfSets(sets.map(({ name, orders }) => ({ name, isCounted: orders !== undefined })));
+    }
+    if (note.phase === 'installed' || (await this.areAllHeld())) return note;
     // A server that has lost its hold after the first move may have new data, which needs a new set.
     const hasMoved =
       note.phase === 'moved' || (await findSets(this.volumes)).some(({ name }) => name === note.aside);
@@ -228,4 +235,12 @@ async function startRestored(servers: readonly ContainerServer[], progress: Prog
   await progress.step('start the servers', () =>
     Promise.all([...groupByCluster(servers).values()].map(start)),
   );
+}
+
+function parseNote(text: string): RestoreNote | undefined {
+  try {
+    return restoreNoteSchema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
 }

@@ -18,6 +18,7 @@ import { newProgress, type Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
 import { Release } from '#kube/release.js';
+import { repairIdentity } from '#launcher/state/repair-identity.js';
 import { openStateFolder } from '#launcher/state/state-folder.js';
 import {
   addPlaceOptions,
@@ -73,6 +74,10 @@ export function addMoveToVolumes(program: Command): void {
 async function restoreCommand(paths: string[], options: Options, command: Command): Promise<void> {
   const progress = newProgress({ stream: process.stderr });
   const place = await findPlace(command);
+  if (place.kind === 'machine' && repairIdentity(place.state))
+    progress.line(
+      `! ${join(place.state, 'identity.json')} was damaged or missing, and has been written again.`,
+    );
   const setName = paths.length === 1 ? setNameIn(place, paths[0] ?? '') : undefined;
   const source = setName ?? (await openBackup(paths, progress));
   if (typeof source !== 'string') {

@@ -1,5 +1,5 @@
 /** The record of a restore, from before its first change until it has told the operator the way back. */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 
@@ -32,9 +32,34 @@ export type RestoreNote = z.infer<typeof restoreNoteSchema>;
 
 const pathOf = (state: StateFolder): string => join(dataFolderOf(state), 'restore-note.json');
 
+/**
+ * Returns the note that takes the place of a damaged note, or undefined without a set. A restore counts its sets at its end,
+ * so the last sets without a count are those of the interrupted restore. If `aside` has counted them, the latest set remains.
+ * @param sets the sets of all restores, oldest first
+ */
+export function noteOfSets(sets: readonly { name: string; isCounted: boolean }[]): RestoreNote | undefined {
+  const names = sets.map(({ name }) => name);
+  const aside = names.pop();
+  if (aside === undefined) return undefined;
+  const earlier = names.slice(sets.findLastIndex(({ isCounted }) => isCounted) + 1);
+  return { sources: ['a backup'], orders: {}, aside, earlier, phase: 'installed' };
+}
+
+/** In a set, once its orders have been counted. */
+export const countsFile = 'orders.json';
+
+function rebuildNote(state: StateFolder): RestoreNote | undefined {
+  const folder = dataFolderOf(state);
+  const names = readdirSync(folder).filter((name) => /^aside-[\d-]+$/.test(name));
+  return noteOfSets(
+    names.sort().map((name) => ({ name, isCounted: existsSync(join(folder, name, countsFile)) })),
+  );
+}
+
 /** The folders tell the phase, because a kill can fall between a rename and the next note. */
 export function readRestoreNote(state: StateFolder): RestoreNote | undefined {
   const note = restoreNoteSchema.safeParse(readJson(pathOf(state))).data;
+  if (note === undefined && existsSync(pathOf(state))) return rebuildNote(state);
   if (note?.phase !== 'announced') return note;
   if (existsSync(replacementOf(state))) return { ...note, phase: 'moved' };
   return existsSync(join(dataFolderOf(state), note.aside)) ? { ...note, phase: 'installed' } : note;

@@ -179,6 +179,61 @@ it('restores although the store, the records and the primary are damaged', async
   expect(await read()).toBe('found');
 });
 
+it('keeps the way back although the note and the identity are emptied after an interruption', async () => {
+  await start(1);
+  await backUp(shop, file);
+  const read = await orderInSession();
+  const args = restoreArguments(shop, file, '--yes');
+  await interruptAt(args, '✓ PostgreSQL', 'SIGINT');
+  await down();
+  for (const path of [dataPath('restore-note.json'), join(shop.stateFolder, 'identity.json')])
+    writeFileSync(path, '');
+
+  const { stdout } = await tristate(args);
+  const [, wayBack] = /with 1 order, is set aside. To return to it: npx tristate (.*)/.exec(stdout);
+  // The shop runs this time.
+  rmSync(join(shop.stateFolder, 'identity.json'));
+  expect(await tristate([...wayBack.split(' '), '--yes'])).toMatchObject({ exitCode: 0 });
+  expect(await read()).toBe('found');
+});
+
+it('keeps the store if the restored shop fails for another reason', async () => {
+  await start(10);
+  await backUp(shop, file);
+  await down();
+  // nginx cannot write its configuration.
+  rmSync(dataPath('nginx'), { recursive: true });
+  writeFileSync(dataPath('nginx'), '');
+  const { exitCode, stderr } = await tristate(restoreArguments(shop, file, '--yes'));
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining('the shop has not started')]);
+  expect(stderr).not.toContain('empty store');
+});
+
+it.each([8, 9])('finishes the half-done order in the backup of a killed shop, at stage %i', async (stage) => {
+  await start(stage);
+  const customer = await Customer.open(shop.url);
+  const [{ sku }] = await plentifulProducts(customer);
+  const state = findStateFolder(shop.stateFolder);
+  const { launcher, processes } = readRunRecord(state);
+  const { port } = processes.find(({ name }) => name === 'postgres-1');
+  const holdDebit = async (client) => {
+    await client.query('BEGIN; LOCK account.entries');
+    void placeOrder(customer, { items: [{ sku, quantity: 1 }] }).catch(() => undefined);
+    const waiting = `SELECT FROM pg_locks WHERE relation = 'account.entries'::regclass AND mode = 'RowExclusiveLock'`;
+    await waitUntil('the debit', 60_000, async () => (await client.query(waiting)).rows[0]);
+    for (const one of [launcher, ...processes]) killTree(one);
+  };
+  await asSuperuser(state, port, holdDebit, 'shop_account');
+  await down();
+  await backUp(shop, file);
+
+  const { stdout, stderr } = await tristate(restoreArguments(shop, file, '--yes'));
+  expect(stderr).toContain('✓ finish 1 half-done order');
+  expect(stdout).toMatch(/has the 1 order of[^]*All invariants hold/);
+  const { body } = await customer.call('GET', '/api/orders', { token: customer.token });
+  expect(body.items).toMatchObject([{ status: 'CONFIRMED' }]);
+});
+
 it.each([8, 9])('has no half-done order of a client that has left, at stage %i', async (stage) => {
   await start(stage);
   const customer = await Customer.open(shop.url);

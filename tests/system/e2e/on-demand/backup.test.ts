@@ -180,7 +180,7 @@ it('restores although the store, the records and the primary are damaged', async
 });
 
 it('keeps the way back although the note and the identity are emptied after an interruption', async () => {
-  await start(1);
+  await start(5);
   await backUp(shop, file);
   const read = await orderInSession();
   const args = restoreArguments(shop, file, '--yes');

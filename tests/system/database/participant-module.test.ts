@@ -11,7 +11,7 @@ import {
   refuse,
 } from 'tristate-shop/participant';
 import { z } from 'zod';
-import { newPostgresForTest } from './postgres-for-test.js';
+import { newPostgresForTest } from '../integration/postgres-for-test.js';
 
 const add = {
   name: 'add-seats',

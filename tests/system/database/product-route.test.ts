@@ -5,9 +5,9 @@ import { Metrics } from 'tristate-shop/service';
 import { InventoryModule } from '#services/inventory/inventory.module.js';
 import { productCacheModule } from '#services/inventory/product-cache.module.js';
 import { waitUntil } from '../e2e/wait-until.js';
-import { createServiceForTest } from './service-for-test.js';
-import { migrateParticipant, newPostgresForTest } from './postgres-for-test.js';
-import { newRedisForTest } from './redis-for-test.js';
+import { createServiceForTest } from '../integration/service-for-test.js';
+import { migrateParticipant, newPostgresForTest } from '../integration/postgres-for-test.js';
+import { newRedisForTest } from '../integration/redis-for-test.js';
 
 const seen = { guard: 0, interceptor: 0 };
 let redis, app;

@@ -12,6 +12,7 @@ interface OrderRow {
   readonly request_hash: unknown;
   readonly protocol: unknown;
   readonly created_at: Date;
+  readonly added_branches: null;
   key: unknown;
   items: unknown;
   total_minor: unknown;
@@ -146,6 +147,7 @@ export class OrderDatabase extends ParticipantDatabase {
       items: JSON.parse(items as string),
       total_minor: total,
       created_at: new Date(createdAt as string),
+      added_branches: null,
     });
     this.markUnacknowledged(gid);
     this.whenAdded(gid, key as string);

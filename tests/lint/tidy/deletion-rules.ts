@@ -3,7 +3,11 @@ import { isTest, type Finding, type TextFile } from './sources.js';
 const guard = 'tools/launcher/state/deletion/guard.ts';
 
 const DELETIONS: readonly { pattern: RegExp; allowedIn: readonly string[] }[] = [
-  { pattern: /\bDROP\s+(?:DATABASE|OWNED)\b|\bdropdb\b/gi, allowedIn: [guard] },
+  {
+    pattern: /\bDROP\s+(?:DATABASE|OWNED)\b|\bdropdb\b/gi,
+    // `checkParticipant` drops only the database that the same call has created, under a random name.
+    allowedIn: [guard, 'packages/transactions/testing/index.ts'],
+  },
   {
     // The `evolve_` schemas are exempt: `evolve` creates them for its own use, and they contain no user data.
     pattern: /\bDROP\s+SCHEMA\b(?! IF EXISTS evolve_)/gi,

@@ -90,6 +90,51 @@ function describeOwnTalk(console: () => ConsoleUnderTest): void {
     }
   });
 
+  it.each(['speaker', 'projector'])(
+    'stays at a step whose projector reloads, if the %s gets the key',
+    async (name) => {
+      const speaker = await console().openPage('/talk?talk=growth&step=6&lang=en', {
+        reducedMotion: 'reduce',
+      });
+      try {
+        const { page } = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
+        await page.locator('.grow .story .pain').waitFor();
+        const address = new URL(page.url()).pathname;
+        // The test decides how long the page, or only its slide, loads.
+        const held = name === 'speaker' ? /\/grow\/\d/ : /grow-screen-.*\.js/;
+        const loading = new Promise<Route>((resolve) => void page.route(held, resolve, { times: 1 }));
+        const reloaded = page.reload({ waitUntil: 'commit' });
+        const route = await loading;
+        if (name === 'projector') await reloaded;
+        await (name === 'speaker' ? speaker.page : page).keyboard.press('PageDown');
+        await route.continue();
+        await reloaded;
+        await page.locator('.grow .scene.recorded').waitFor();
+        expect(new URL(page.url()).pathname).toBe(address);
+        expect(await speaker.page.locator('.now').innerText()).toContain('step 6 of 15');
+      } finally {
+        await speaker.close();
+      }
+    },
+  );
+
+  it('turns one page for two presses that come before the next slide', async () => {
+    const speaker = await console().openPage('/talk?talk=growth&step=2&lang=en');
+    try {
+      const { page } = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
+      await page.locator('.grow[data-state=done]').waitFor();
+      await page.evaluate(() => {
+        for (const _ of [1, 2]) dispatchEvent(new KeyboardEvent('keydown', { key: 'PageDown' }));
+      });
+      await page.waitForURL(/grow\/2/);
+      await page.keyboard.press('PageUp');
+      await page.waitForURL(/grow\/1/);
+      expect(await speaker.page.locator('.now').innerText()).toContain('step 2 of 15');
+    } finally {
+      await speaker.close();
+    }
+  });
+
   it('keeps a slide with a button on the projector while the slide loads', async () => {
     const speaker = await console().openPage('/talk?lang=en');
     const notes = speaker.page;

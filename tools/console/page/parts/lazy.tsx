@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import type { FunctionComponent } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useLayoutEffect } from 'preact/hooks';
 import { translations } from '../shell/language.js';
 import { countAsPending } from '../shell/loading.js';
 
@@ -18,7 +18,7 @@ export function lazy<Props extends object>(
   return (props) => {
     const t = texts();
     const Loaded = loaded.value;
-    useEffect(() => {
+    useLayoutEffect(() => {
       if (loaded.value !== undefined) return;
       hasFailed.value = false;
       countAsPending(load()).then(

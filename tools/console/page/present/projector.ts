@@ -8,16 +8,16 @@ import { tabSignal } from './tab-signal.js';
 
 /** Messages between the window of the speaker and the one on the projector. They need no server. */
 type Message =
-  | { readonly kind: 'show'; readonly address: string }
+  | { readonly kind: 'show'; readonly address: string; readonly slide: number }
   | { readonly kind: 'black'; readonly isBlack: boolean }
   | { readonly kind: 'conditions' }
-  /** A remote control turns the pages in whichever window has the focus. */
-  | { readonly kind: 'turn'; readonly by: 1 | -1 }
+  /** A remote control turns the pages in whichever window has the focus. `from` is the slide that it leaves. */
+  | { readonly kind: 'turn'; readonly by: 1 | -1; readonly from: number | undefined }
   | { readonly kind: 'advance' }
   /** The notes name buttons, so both windows need the same language. */
   | { readonly kind: 'language'; readonly language: Language }
   /** The state of the projector's window. It has no `address` while it reloads, and after it has closed. */
-  | { readonly kind: 'shown'; readonly address?: string; readonly hasCue: boolean };
+  | { readonly kind: 'shown'; readonly address?: string; readonly mayReturn?: true };
 
 const projectorName = 'tristate-projector';
 const announceEveryMs = 500;
@@ -25,6 +25,8 @@ const announceEveryMs = 500;
 const maxCueDelayMs = 3_000;
 /** A load that hangs must not stop the talk. */
 const maxLoadingMs = 60_000;
+/** A projector's window that stays away for longer has been closed. */
+const maxReloadMs = 10_000;
 
 const channel = new BroadcastChannel('tristate-talk');
 /** Browsers give each file an origin of its own, which no channel leaves. So an exported page writes to its other window. */
@@ -44,12 +46,15 @@ export const isInTalk = (): boolean =>
 
 /** The actions that this window's slide needs before the next slide. `useCue` adds them. */
 export const cues = signal<readonly (() => void)[]>([]);
-/** True while a slide whose address promises a cue is loading. A quick second press would otherwise skip the slide. */
-const awaitsCue = signal(false);
+/** True until the slide on the projector has loaded. Only then is it known whether the slide has a cue. */
+const awaitsCue = signal(true);
 const isLoading = computed(() => pendingLoads.value > 0 || (!isExported && shop.value === undefined));
-const hasCue = computed(() => isProjector() && (cues.value.length > 0 || awaitsCue.value));
-/** In the speaker's window: true while the slide on the projector has a cue. */
-let projectorHasCue = false;
+/** True if the forward key was pressed while a window was loading. The key acts when that window is ready. */
+let hasWaitingKey = false;
+/** Counts the slides that the speaker's window has shown, so that two quick presses cannot leave the same slide twice. */
+let slide: number | undefined;
+/** In the speaker's window: true while there is a projector, also during a reload of either window. */
+const hasProjector = tabSignal('tristate-has-projector', false);
 /** In the speaker's window: the slide that was turned to while the projector's window was loading. */
 let missedAddress: string | undefined;
 
@@ -73,26 +78,42 @@ export function joinTalk(): void {
     const message = { kind: 'language', language: language.value } as const;
     if (path.peek() === '/talk') send(message);
   });
-  const leave = (): void => send({ kind: 'shown', hasCue: false });
+  const leave = (): void => send({ kind: 'shown' });
   const isShowing = computed(isProjector);
-  awaitsCue.value = parameter('press') !== undefined;
   effect(limitWaitForCue);
+  effect(limitWaitForProjector);
   effect(announce);
   effect(() => (isShowing.value ? leave : undefined));
-  addEventListener('pagehide', () => isProjector() && leave());
+  addEventListener('pagehide', () => isProjector() && send({ kind: 'shown', mayReturn: true }));
   // After a reload, the speaker's window of an exported page cannot reach this window until it hears from it.
   if (isExported) setInterval(announce, announceEveryMs);
 }
 
 function limitWaitForCue(): (() => void) | undefined {
   if (!awaitsCue.value) return undefined;
-  const waitMs = cues.value.length > 0 ? 0 : isLoading.value ? maxLoadingMs : maxCueDelayMs;
-  const timer = setTimeout(() => (awaitsCue.value = false), waitMs);
+  const promisedMs = parameter('press') === undefined ? 0 : maxCueDelayMs;
+  const waitMs = cues.value.length > 0 ? 0 : isLoading.value ? maxLoadingMs : promisedMs;
+  const timer = setTimeout(() => {
+    awaitsCue.value = false;
+    if (isProjector()) pressWaitingKey();
+  }, waitMs);
   return () => clearTimeout(timer);
 }
 
+function limitWaitForProjector(): (() => void) | undefined {
+  if (!hasProjector.value || shownAddress.value !== undefined || isProjector()) return undefined;
+  const timer = setTimeout(() => (hasProjector.value = hasWaitingKey = false), maxReloadMs);
+  return () => clearTimeout(timer);
+}
+
+function pressWaitingKey(): void {
+  if (!hasWaitingKey) return;
+  hasWaitingKey = false;
+  advance();
+}
+
 function announce(): void {
-  if (isProjector()) send({ kind: 'shown', address: path.value, hasCue: hasCue.value });
+  if (isProjector()) send({ kind: 'shown', address: path.value });
 }
 
 function accept(message: Message): void {
@@ -100,7 +121,9 @@ function accept(message: Message): void {
     case 'show':
       if (!isProjector()) break;
       navigate(message.address);
-      awaitsCue.value = parameter('press') !== undefined;
+      slide = message.slide;
+      hasWaitingKey = false;
+      awaitsCue.value = true;
       break;
     case 'black':
       isBlack.value = message.isBlack;
@@ -109,7 +132,7 @@ function accept(message: Message): void {
       if (isProjector()) toggleConditions();
       break;
     case 'turn':
-      speaker?.turn(message.by);
+      if (message.by < 0 || (message.from ?? slide) === (slide ?? message.from)) speaker?.turn(message.by);
       break;
     case 'advance':
       if (isProjector()) advance();
@@ -121,9 +144,11 @@ function accept(message: Message): void {
       announce();
       break;
     case 'shown':
+      if (isProjector()) break;
       shownAddress.value = message.address;
-      projectorHasCue = message.hasCue;
+      hasProjector.value = message.address !== undefined || message.mayReturn === true;
       if (missedAddress !== undefined && path.value === '/talk') showOnProjector(missedAddress);
+      if (message.address !== undefined) pressWaitingKey();
       break;
   }
 }
@@ -141,7 +166,8 @@ export function openProjector(address: string): void {
 
 export function showOnProjector(address: string): void {
   missedAddress = shownAddress.peek() === undefined ? address : undefined;
-  send({ kind: 'show', address });
+  slide = (slide ?? Date.now()) + 1;
+  send({ kind: 'show', address, slide });
 }
 
 export function blacken(next: boolean): void {
@@ -157,15 +183,22 @@ export function toggleConditions(): void {
 
 /** Turns the page of the talk, from any of its windows. */
 export function turn(by: 1 | -1): void {
-  if (speaker === undefined) send({ kind: 'turn', by });
-  else speaker.turn(by);
+  if (speaker !== undefined) return speaker.turn(by);
+  send({ kind: 'turn', by, from: slide });
+  // No slide has this number, so a further press has no effect before the next slide arrives.
+  if (isProjector()) slide = 0;
 }
 
-/** Performs the cue of the slide on the projector, or else turns the page. */
+/** Performs the cue of the slide on the projector, or else turns the page. Only the projector's window knows the cue. */
 export function advance(): void {
-  if (hasCue.value) cues.value[0]?.();
-  else if (projectorHasCue && !isProjector()) send({ kind: 'advance' });
-  else turn(1);
+  if (isProjector()) {
+    const [cue] = cues.value;
+    if (cue !== undefined) cue();
+    else if (awaitsCue.value) hasWaitingKey = true;
+    else turn(1);
+  } else if (!hasProjector.value || otherWindow?.closed === true) turn(1);
+  else if (shownAddress.value === undefined) hasWaitingKey = true;
+  else send({ kind: 'advance' });
 }
 
 /** The start key of a remote control opens the projector's window, and there it fills the screen. */

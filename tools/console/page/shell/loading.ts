@@ -1,5 +1,5 @@
 import { signal, useSignal, type ReadonlySignal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
+import { useLayoutEffect } from 'preact/hooks';
 import { ApiError } from './api.js';
 
 const retryMs = 1_000;
@@ -47,9 +47,14 @@ export function keepLoading(
   };
 }
 
-/** Loads what a component needs, as `keepLoading` does. @returns the code of the present problem */
+/**
+ * Loads what a component needs, as `keepLoading` does. It begins before the paint, so that `pendingLoads` has no gap
+ * between a screen's code and its data.
+ *
+ * @returns the code of the present problem
+ */
 export function useLoad(load: () => Promise<unknown>): ReadonlySignal<string | undefined> {
   const problem = useSignal<string | undefined>(undefined);
-  useEffect(() => keepLoading(load, (code) => (problem.value = code)), []);
+  useLayoutEffect(() => keepLoading(load, (code) => (problem.value = code)), []);
   return problem;
 }

@@ -114,6 +114,8 @@ export interface TourProgress {
   readonly strategy?: ClientStrategy;
 }
 
+export type TourEnd = 'strategy-changed' | 'too-little-traffic' | 'failed';
+
 export interface BalancedInstance {
   readonly name: string;
   readonly service: string;
@@ -139,4 +141,6 @@ export interface BalancingUpdate {
   readonly ranking?: Ranking | undefined;
   /** Absent unless "Try all six" runs. */
   readonly tour?: TourProgress | undefined;
+  /** Why "Try all six" has ended early. It stands until the operator's next change. */
+  readonly tourEnd?: TourEnd | undefined;
 }

@@ -140,6 +140,7 @@ export class Recorder {
         periods: history.periods.slice(from),
         ranking: isComplete || isRankingNew ? ranking : undefined,
         tour: this.tour?.progress,
+        tourEnd: this.tour?.earlyEnd,
       });
       this.viewers.set(viewer, history);
     }

@@ -1,5 +1,5 @@
 import { waitFor } from '#client/wait-for.js';
-import type { Ranking, TourProgress } from '#contract/console/balancing.js';
+import type { Ranking, TourEnd, TourProgress } from '#contract/console/balancing.js';
 import { frontDoorStrategies, type ClientStrategy } from '#protocols/balancing/strategy.js';
 import type { Controls } from './controls.js';
 import type { History, Round } from './history.js';
@@ -31,9 +31,15 @@ export interface TourParts {
 export class Tour {
   /** Undefined after the end of the tour. */
   progress: TourProgress | undefined = { phase: 'warm-up', step: 0 };
+  private endReason: TourEnd | undefined;
   private layer: 'frontDoor' | 'grpc' = 'frontDoor';
 
   constructor(private readonly parts: TourParts) {}
+
+  /** Why the tour has no result. Undefined after an operator's change, which also ends a running tour. */
+  get earlyEnd(): TourEnd | undefined {
+    return this.parts.signal.aborted ? undefined : this.endReason;
+  }
 
   /** Leaves the shop with the best strategy, or without a winner with its former strategy. */
   async run(): Promise<void> {
@@ -57,6 +63,9 @@ export class Tour {
       if (ranking.verdict !== 'noise') history.finished = ranking;
       const best = ranking.settings.find(({ note }) => note === 'best')?.conditions.balancing;
       await this.choose((best ?? balancing)?.[this.layer]);
+    } catch (error) {
+      this.endReason ??= 'failed';
+      throw error;
     } finally {
       await controls.resumeFaults().finally(() => (this.progress = undefined));
     }
@@ -92,8 +101,7 @@ export class Tour {
     if (!continues) await this.choose(progress.strategy);
     const fromMs = continues ? (history.rounds.at(-1)?.atMs ?? 0) + 1 : history.clockMs;
     const { conditions } = await this.nextRound(fromMs);
-    if (conditions.balancing?.[this.layer] !== progress.strategy)
-      throw new Error('Another program has changed the strategy');
+    if (conditions.balancing?.[this.layer] !== progress.strategy) this.endEarly('strategy-changed');
   }
 
   private choose(strategy: ClientStrategy | undefined): Promise<void> {
@@ -109,7 +117,11 @@ export class Tour {
       return history.rounds.find(({ atMs }) => atMs >= fromMs);
     };
     const round = await waitFor(find, { timeoutMs: maxRoundMs });
-    if (round === undefined) throw new Error('The shop has too little traffic for a comparison');
-    return round;
+    return round ?? this.endEarly('too-little-traffic');
+  }
+
+  private endEarly(reason: TourEnd): never {
+    this.endReason = reason;
+    throw new Error(reason);
   }
 }

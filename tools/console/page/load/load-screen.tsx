@@ -115,6 +115,7 @@ function advise(view: BalancingUpdate): ComponentChildren {
       </>
     );
   if (tour) return describeTour(tour);
+  if (view.tourEnd) return <span role="alert">{t.tourEnded + t.tourEnds[view.tourEnd]}</span>;
   const result = ranking?.sentence?.[language.value];
   if (isReplayed.value) return result ?? t.waiting;
   if (isLocked.value) return result ?? t.visitor;

@@ -32,7 +32,7 @@ export function describePhase({ name, state, detail, isHeldUp, durationMs }: Evo
 
 export function describeStepEnd({ method, moves, rowsMoved, pauseMs }: EvolveStepView): string {
   const rows = moves.length === 0 ? 'the data stays in place' : `${whole(rowsMoved)} rows moved`;
-  return `  ${method === 'stop-and-copy' ? `closed for ${seconds(pauseMs)}` : `pause ${whole(pauseMs)} ms`}, ${rows}`;
+  return `  ${method === 'stop-and-copy' ? `closed for ${seconds(pauseMs)}` : `requests were held for ${whole(pauseMs)} ms`}, ${rows}`;
 }
 
 /** The user's values and objects that the run does not take along. Ends with an empty line. */

@@ -1,4 +1,4 @@
-import { type Contradiction, linearizableLab } from './lab.js';
+import { linearizableLab } from './lab.js';
 import { maxHistoryMib, type HistoryNote } from './read-history.js';
 import { counted } from '#rendering/counted.js';
 import { whole } from '#rendering/figures.js';
@@ -31,35 +31,5 @@ Exit code: 0 linearizable, 1 not linearizable, 2 unknown`,
     (operations === 0
       ? ''
       : `${counted(operations, 'operation')}${keys === 1 ? '' : ` on ${whole(keys)} keys`}, ${counted(steps, 'step')} of the search`),
-  verdicts: {
-    ...en.verdicts,
-    'not-linearizable': (verdict) =>
-      `${en.verdicts['not-linearizable'](verdict)}\n${describeContradiction(verdict)}`,
-  },
+  verdicts: en.verdicts,
 });
-
-function describeContradiction({
-  lines: [from, to],
-  process,
-  possible,
-  ...operation
-}: Contradiction): string {
-  const values = possible.map(String).join(' or ');
-  return [
-    `  Lines ${from} to ${to}: process ${process} ${describeOperation(operation)}.`,
-    `  All results before this one need the value ${values} at that time.`,
-  ].join('\n');
-}
-
-function describeOperation({
-  f,
-  value,
-  expected,
-  outcome,
-}: Pick<Contradiction, 'f' | 'value' | 'expected' | 'outcome'>): string {
-  if (f === 'read') return `read ${value}`;
-  if (f === 'write') return `wrote ${value}`;
-  return outcome === 'failed'
-    ? `did not find ${expected}, and left the value unchanged`
-    : `found ${expected}, and replaced it by ${value}`;
-}

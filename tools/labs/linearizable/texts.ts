@@ -1,4 +1,4 @@
-import type { LinearizableEvent, linearizableLab } from './lab.js';
+import type { Contradiction, LinearizableEvent, linearizableLab } from './lab.js';
 import { counted } from '#rendering/counted.js';
 import { whole } from '#rendering/figures.js';
 import type { LabTexts } from '../shared/texts/lab-texts.js';
@@ -17,8 +17,8 @@ export const en: Texts = {
   },
   verdicts: {
     linearizable: () => 'Linearizable: the operations have an order that explains every result.',
-    'not-linearizable': ({ key, lines }) =>
-      `Not linearizable: no order explains the operation${key === '' ? '' : ` on ${key}`} in line ${whole(lines[1])}.`,
+    'not-linearizable': (found) =>
+      `Not linearizable: process ${found.process} ${inEnglish(found)}${found.key === '' ? '' : ` on ${found.key}`} (lines ${found.lines.join(' to ')}), but all results before it need the value ${found.possible.map(String).join(' or ')} at that time.`,
     unknown: ({ reason }) => `Unknown: ${reason}`,
   },
 };
@@ -34,8 +34,18 @@ export const zh: Texts = {
   },
   verdicts: {
     linearizable: () => '可线性化：存在一个顺序能解释所有结果。',
-    'not-linearizable': ({ key, lines }) =>
-      `不可线性化：第 ${whole(lines[1])} 行${key === '' ? '' : `对 ${key} `}的操作无法解释。`,
+    'not-linearizable': (found) =>
+      `不可线性化：进程 ${found.process} ${found.key === '' ? '' : `对 ${found.key} `}${inChinese(found)}（第 ${found.lines.join(' 至 ')} 行），但之前的所有结果要求当时的值是 ${found.possible.map(String).join(' 或 ')}。`,
     unknown: () => '未知：历史记录无法读取，或搜索达到了上限。在终端运行上面的命令可以看到原因。',
   },
 };
+
+function inEnglish({ f, value, expected, outcome }: Contradiction): string {
+  if (f !== 'cas') return `${f === 'read' ? 'read' : 'wrote'} ${value}`;
+  return outcome === 'failed' ? `did not find ${expected}` : `replaced ${expected} by ${value}`;
+}
+
+function inChinese({ f, value, expected, outcome }: Contradiction): string {
+  if (f !== 'cas') return `${f === 'read' ? '读到' : '写入'} ${value}`;
+  return outcome === 'failed' ? `没有找到 ${expected}` : `把 ${expected} 换成 ${value}`;
+}

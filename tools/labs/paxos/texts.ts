@@ -1,13 +1,13 @@
 import type { LabTexts } from '../shared/texts/lab-texts.js';
 import {
-  chineseLesson,
   chineseParams,
   describeProcess,
   inEnglish,
-  lesson,
   params,
+  unlessExpected,
+  unlessExpectedInChinese,
 } from '../shared/texts/consensus-texts.js';
-import type { PaxosEvent, paxosLab } from './lab.js';
+import type { ActSummary, PaxosEvent, paxosLab } from './lab.js';
 
 const paxosScenarios = {
   'one-acceptor': '单个接受者',
@@ -42,7 +42,9 @@ export const en: Texts = {
     course: () => 'running the group',
     process: describeProcess,
   },
-  verdicts: { lesson },
+  verdicts: {
+    lesson: ({ ok, acts }) => `Chosen: ${listChosen(acts, ' and ', 'nothing')}.${unlessExpected(ok)}`,
+  },
 };
 
 export const zh: Texts = {
@@ -55,5 +57,14 @@ export const zh: Texts = {
   },
   choices: { scenario: paxosScenarios },
   steps: { course: () => '运行进程组', process: () => '启动进程' },
-  verdicts: { lesson: chineseLesson },
+  verdicts: {
+    lesson: ({ ok, acts }) => `选定的值：${listChosen(acts, ' 和 ', '无')}。${unlessExpectedInChinese(ok)}`,
+  },
 };
+
+/** Lists the chosen values of each act. Two values in one slot would break the protocol's safety. */
+function listChosen(acts: readonly ActSummary[], and: string, nothing: string): string {
+  return acts
+    .map(({ chosen }) => chosen.map(({ values }) => values.join(and)).join(', ') || nothing)
+    .join('; ');
+}

@@ -25,7 +25,7 @@ export type RaftEvent =
   | Step<'course', { readonly scenario: RaftScenario }>
   | Step<'process', { readonly member: string; readonly pid: number }>
   | Act<'course', RaftRun>
-  | Verdict<'lesson', { readonly scenario: RaftScenario; readonly conflicts: number }>;
+  | Verdict<'lesson', Pick<RaftRun, 'scenario' | 'conflicts' | 'leaders'>>;
 
 const params = z.strictObject({
   scenario: z.enum(raftScenarios).default('first-election'),
@@ -69,8 +69,8 @@ export const raftLab: Lab<typeof params, RaftEvent, RaftRun> = {
     return run;
   },
 
-  judge: ({ scenario, isAsExpected: ok, conflicts }) => [
-    { kind: 'verdict', code: 'lesson', ok, scenario, conflicts },
+  judge: ({ scenario, isAsExpected: ok, conflicts, leaders }) => [
+    { kind: 'verdict', code: 'lesson', ok, scenario, conflicts, leaders },
   ],
 };
 

@@ -1,11 +1,11 @@
 import type { LabTexts } from '../shared/texts/lab-texts.js';
 import {
-  chineseLesson,
   chineseParams,
   describeProcess,
   inEnglish,
-  lesson,
   params,
+  unlessExpected,
+  unlessExpectedInChinese,
 } from '../shared/texts/consensus-texts.js';
 import type { RaftEvent, raftLab } from './lab.js';
 
@@ -35,7 +35,11 @@ export const en: Texts = {
     course: () => 'running the servers',
     process: describeProcess,
   },
-  verdicts: { lesson },
+  verdicts: {
+    lesson: ({ ok, leaders, conflicts }) =>
+      `Leaders: ${leaders.map(({ leader, term }) => `${leader} in term ${term}`).join(', ') || 'none'}. ` +
+      `The committed logs ${conflicts === 0 ? 'agree' : 'differ'}.${unlessExpected(ok)}`,
+  },
 };
 
 export const zh: Texts = {
@@ -45,5 +49,9 @@ export const zh: Texts = {
   params: { ...chineseParams, compacted: '压缩日志', dieAt: '在哪一步崩溃' },
   choices: { scenario: raftScenarios },
   steps: { course: () => '运行服务器', process: () => '启动进程' },
-  verdicts: { lesson: chineseLesson },
+  verdicts: {
+    lesson: ({ ok, leaders, conflicts }) =>
+      `领导者：${leaders.map(({ leader, term }) => `${leader}（任期 ${term}）`).join('、') || '无'}。` +
+      `已提交的日志${conflicts === 0 ? '一致' : '不一致'}。${unlessExpectedInChinese(ok)}`,
+  },
 };

@@ -19,10 +19,9 @@ export const describeProcess = ({
   readonly pid?: number;
 }): string => (member === undefined ? 'starting the processes' : `starting ${member} as process ${pid}`);
 
-export const lesson = ({ ok }: { readonly ok: boolean }): string =>
-  ok ? 'The run shows the lesson of the scenario.' : 'The run differs from the scenario.';
-export const chineseLesson = ({ ok }: { readonly ok: boolean }): string =>
-  ok ? '过程符合场景的结论。' : '过程与场景不同。';
+/** Follows the sentence with the outcome, if the scenario expects another outcome. */
+export const unlessExpected = (ok: boolean): string => (ok ? '' : ' The scenario expects another outcome.');
+export const unlessExpectedInChinese = (ok: boolean): string => (ok ? '' : '场景预期的是另一种结果。');
 
 /** Derives the English title of each scenario from its command-line name. These names are the keys of `chinese`. */
 export const inEnglish = <Names extends object>(chinese: Names): Names =>

@@ -22,6 +22,7 @@ const chinese: typeof english = {
       (orders === 0 ? '' : `影响 ${orders} 笔订单。`),
   },
   plots: {
+    labelField: 'zh',
     outcomes: '请求',
     success: '成功',
     failure: '失败',

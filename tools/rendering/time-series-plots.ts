@@ -15,6 +15,8 @@ import type { Shape } from './shape.js';
 
 /** The titles and legends of the plots. The console has a Chinese version. */
 export const plotWords = {
+  /** The field of a step's mark that has its label in this language. */
+  labelField: 'label' as 'label' | 'zh',
   outcomes: 'Requests',
   success: 'success',
   failure: 'failure',
@@ -60,9 +62,10 @@ export function plotTimeSeries(
   const entryOf = (name: keyof typeof words): LegendEntry => [name, words[name]];
   const harms = (['lost', 'damaged'] as const).filter((name) => name in series).map(entryOf);
   const maxRate = maxRateOf(compared);
+  const marks = series.marks.map((mark) => ({ ...mark, label: mark[words.labelField] ?? mark.label }));
   const plots = [
     plot(words.outcomes, [entryOf('success'), ...harms, entryOf('failure'), entryOf('timeout')], (title) =>
-      drawOutcomes(series, maxRate, title),
+      drawOutcomes({ ...series, marks }, maxRate, title),
     ),
   ];
   if (series.primaries !== undefined) {

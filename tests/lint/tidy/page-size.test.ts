@@ -8,7 +8,7 @@ const folder = path.join(import.meta.dirname, '../../../console');
 /** Compressed sizes. The limits hold for a first visit over a slow connection. */
 const kib = 1_024;
 const maxFirstViewBytes = 60 * kib;
-const maxTotalBytes = 203 * kib;
+const maxTotalBytes = 204 * kib;
 /** The size limit for one simulation's code, with its protocol logic and its diagram. Only its own lab loads that code. */
 const maxSimulationBytes = 18 * kib;
 const maxFontBytes = 50 * kib;

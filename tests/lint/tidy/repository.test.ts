@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { BUILT_IN_PROGRAMS } from '#bootstrap/build/programs.mjs';
+import { chineseTextFindings, recordedTextFindings } from './chinese-texts.js';
 import { deadFileFindings } from './dead-files.js';
 import { deletionFindings } from './deletion-rules.js';
 import { commandFindings, linkFindings, tristateCommandsIn } from './document-rules.js';
@@ -56,6 +57,8 @@ describe('the repository is tidy', () => {
     ]),
   );
   it('names files for their concepts, in kebab-case', () => expectNone(nameFindings(sources)));
+  it('has a Chinese text for each message of the console', () =>
+    expectNone([...chineseTextFindings(sources), ...recordedTextFindings(files)]));
   it('has no dead file', () => expectNone(deadFileFindings(sources, settings)));
   it('deletes databases and data folders only through the guard', () => expectNone(deletionFindings(files)));
   it('depends on no specific machine', () => expectNone(machineFindings(files)));

@@ -69,6 +69,7 @@ async function runStep(
   let mark: StepMark = {
     verb,
     label: describeAction(action, words),
+    zh: describeEvent(action).zh,
     targets: [],
     fromMs: atMs,
     toMs: atMs,

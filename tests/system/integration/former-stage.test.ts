@@ -153,7 +153,7 @@ itIf(isLinux)(
 
     const create = ['later', 'added'];
     const failing = moveOnChartServers({ ...planOf('former', 'later'), create }, address(), async () => {
-      throw new Error(`the pods are ${await logIns()}`);
+      throw new Error(`the pods are ${(await logIns()).join()}`);
     });
     await expect(failing).rejects.toThrow(`the pods are ${refused},${refused}`);
     await changeRevision('added', 'later');

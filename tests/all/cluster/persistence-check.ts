@@ -98,17 +98,9 @@ export async function installLaterStageOnOldVolumes(): Promise<void> {
       return log.includes('evolve.fromStage') || pollLater();
     });
 
-  await helm(
-    'upgrade',
-    'shop',
-    chartFolder,
-    ...later,
-    '--set',
-    'evolve.fromStage=4',
-    '--wait',
-    '--timeout',
-    '10m',
-  );
+  // Helm's --wait would take the pods that have crashed until now for a failure.
+  await helm('upgrade', 'shop', chartFolder, ...later, '--set', 'evolve.fromStage=4');
+  await allReady();
   url = await findUrl();
   for (const { connection } of customer.accounts) assert.ok(await connection.logIn(), 'the account is lost');
   assert.equal((await customer.order()).status, 'CONFIRMED');

@@ -8,7 +8,7 @@ import { newGid } from '#transactions/branches/new-gid.js';
 import type { CoordinatorChannels } from '#transactions/client/coordinator-channels.js';
 import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
 import { threeStates } from '#transactions/client/three-states.js';
-import { initiation } from '#transactions/initiation.js';
+import { initiatorMigrations } from 'tristate-shop/initiator';
 import { Initiator } from '#transactions/initiator/initiator.js';
 import { IntentBook } from '#transactions/initiator/intent-book.js';
 import { ServiceIntents } from '#transactions/initiator/service-intents.js';
@@ -39,7 +39,7 @@ let accountId: string;
 
 beforeAll(async () => {
   const config = await postgres.create('tickets');
-  for (const { schema, directory, table } of initiation('tickets', 'examples/tickets/migrations').migrations)
+  for (const { schema, directory, table } of initiatorMigrations('tickets', 'examples/tickets/migrations'))
     await migrate(config, schema, directory, silent, table);
   tickets = postgres.connect(config);
   intents = new ServiceIntents('tickets', 'tickets', tickets);

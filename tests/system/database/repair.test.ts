@@ -8,7 +8,7 @@ import { serveAudit } from '#transactions/audit/audit-grpc.js';
 import { Audit } from '#transactions/audit/audit.js';
 import { branchOf } from '#transactions/branches/branch.js';
 import { CoordinatorClient } from '#transactions/client/coordinator-client.js';
-import { initiation } from '#transactions/initiation.js';
+import { initiatorMigrations } from 'tristate-shop/initiator';
 import { Initiator } from '#transactions/initiator/initiator.js';
 import { IntentBook } from '#transactions/initiator/intent-book.js';
 import { ServiceIntents } from '#transactions/initiator/service-intents.js';
@@ -40,8 +40,10 @@ let shop, shipping, intents, channels, clients, books, coordinators, customer, o
 
 beforeAll(async () => {
   const config = await postgres.create('shipping');
-  for (const { schema, directory, table } of initiation('shipping', 'examples/shipping/adapters/migrations')
-    .migrations)
+  for (const { schema, directory, table } of initiatorMigrations(
+    'shipping',
+    'examples/shipping/adapters/migrations',
+  ))
     await migrate(config, schema, directory, silent, table);
   shipping = postgres.connect(config);
   intents = new ServiceIntents('shipping', 'shipping', shipping);

@@ -8,7 +8,7 @@ import pg from 'pg';
 import { migrate, projectRoot } from '#database/postgres/migrations.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import { moveOnChartServers } from '#services/evolve/chart-servers.js';
-import { monolithService } from '#services/monolith/monolith.module.js';
+import { monolithMigrations } from '#services/monolith/monolith.module.js';
 import { itIf } from '../../support/run/it-if.js';
 import { newTempFolder } from '../../support/run/temp-folder.js';
 import { waitUntil } from '../e2e/wait-until.js';
@@ -128,7 +128,7 @@ itIf(isLinux)(
 /** Creates the tables as a process of the stage does, and a customer. */
 async function openStage(name) {
   const connectionString = `postgres://${name}:${name}@${address()}/${name}`;
-  for (const { schema, directory, table } of monolithService.migrations)
+  for (const { schema, directory, table } of monolithMigrations)
     await migrate({ connectionString }, schema, directory, silent, table);
   server.ask(
     `INSERT INTO account.accounts (id, owner, password_hash, balance_minor, opening_balance_minor)

@@ -30,6 +30,12 @@ async function send(text: string, localAddress = '127.0.0.1'): Promise<Socket> {
   return socket;
 }
 
+/** `limit_conn` then has 44 places for reads, 6 for large pages, and 12 for orders. The reads have a reserve of 4. */
+async function useSmallLimits(): Promise<void> {
+  await door.close();
+  door = await FrontDoorForTest.start(2, { enabled: true, ordersInFlight: 4, readsInFlight: 4 });
+}
+
 /** Sends 50 orders and 50 reads. */
 async function countServed(): Promise<number> {
   const orders = await door.spread(50, () => ({ path: '/api/orders', body: '{}' }));
@@ -87,10 +93,10 @@ itIf(process.platform === 'linux')('lets one address take half of the places for
 });
 
 it('serves orders and pages while a flood of large pages hangs in the instances', async () => {
+  await useSmallLimits();
   door.ignores = (_, { url }) => url?.endsWith('pageSize=100') === true;
   const large = 'GET /api/products?page=2&pageSize=100 HTTP/1.1\r\nHost: shop\r\n\r\n';
-  // An eighth of the 1,152 places for reads, and the reserve.
-  const passedOn = 144 + 96;
+  const passedOn = 6 + 4;
   for (let count = 0; count < passedOn; count += 1) await send(large);
   await door.until(() => door.asked === passedOn);
   expect(await replyTo(large)).toMatch(/^HTTP.1.1 503/);
@@ -99,11 +105,12 @@ it('serves orders and pages while a flood of large pages hangs in the instances'
 });
 
 it('rejects with a problem document also while connections are being closed for a reload', async () => {
+  await useSmallLimits();
   door.beginClosing();
   door.hold();
   const docs = 'GET /api/docs HTTP/1.1\r\nHost: shop\r\n\r\n';
   // The documentation has no reserve.
-  const limit = 1_152 - 96;
+  const limit = 44;
   for (let count = 0; count < limit; count += 1) await send(docs);
   await door.until(() => door.asked === limit);
   expect(await replyTo(docs)).toMatch(/^HTTP.1.1 503 [^]*"overloaded"/);
@@ -118,9 +125,7 @@ it.each([
   ['a page', `${page}\r\n`],
   ['the response to an order', `${order}Content-Length: 2\r\n\r\n{}`],
 ])('serves orders and pages while clients that do not read %s hold all places', async (_, text) => {
-  await door.close();
-  // `limit_conn` has 44 places for reads, and 12 for orders.
-  door = await FrontDoorForTest.start(2, { enabled: true, ordersInFlight: 4, readsInFlight: 4 });
+  await useSmallLimits();
   // More than the sockets take, and less than the buffers of nginx.
   door.paddingBytes = 250_000;
   for (let count = 1; count <= 60; count += 1) await once(await send(text), 'readable');

@@ -389,7 +389,7 @@ find_orders() {
 # volumes nor `helm template` knows of those orders. So its databases are created closed, and the Job opens them when it
 # has carried the data.
 hold_back_new_stage() {
-  local others='' own=''
+  local others='' own='' name
   [ -e "$leave_data" ] || others=$(find_orders "NOT is_listed AND mark <> :'moved'") || return 1
   [ -z "$others" ] || own=$(find_orders is_listed) || return 1
   if [[ -z $others || -n $own ]]; then
@@ -399,7 +399,8 @@ FROM $owned WHERE is_listed AND mark = :'waiting' \gexec
 SQL
     return
   fi
-  # A role gets LOGIN only after its database is closed.
+  # As in `role_statements`, a database waits for its password. A role gets LOGIN only after its database is closed.
+  local listed=$(for name in $listed; do ! has_password "$name" || printf '%s ' "$name"; done)
   ask postgres <<SQL || return 1
 SELECT format('%s ROLE %I NOLOGIN', CASE WHEN to_regrole(quote_ident(name)) IS NULL THEN 'CREATE' ELSE 'ALTER' END, name),
   format('CREATE DATABASE %1\$I OWNER %1\$I', name)

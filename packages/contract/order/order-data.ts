@@ -18,6 +18,7 @@ const ofService = z.unknown().superRefine((data, context) => {
 /** Checks only that the shop can store and send the data. The schema of each service checks its content. */
 export const orderDataSchema = z.record(z.string(), ofService).meta({
   description: `Input for the added services that have a branch in the order, by the name of the service. At most ${maxDataBytes} bytes each.`,
+  example: {},
 });
 
 interface Defect {

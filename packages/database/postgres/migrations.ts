@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type pg from 'pg';
 import type { Logger } from 'pino';
+import { readTextFile } from '#input/text-file.js';
 import { requireUtf8 } from './require-utf8.js';
 import { changeSchema } from './schema-change.js';
 
@@ -42,10 +43,14 @@ export async function migrate(
     const unwritten = await findUnwritten(await readApplied(client, `${schema}.${table}`), directory);
     // Loading takes 0.3 s, and most starts have nothing to migrate.
     const { runner } = await import('node-pg-migrate');
+    let current = '';
+    const loader = async (files: string[]): Promise<Migration[]> =>
+      files.map((file) => load(file, () => (current = file)));
     const applied = await runner({
       dbClient: client,
       dir: locate(directory),
       ignorePattern: [editorFiles.source, ...unwritten.map((file) => `^${RegExp.escape(file)}$`)].join('|'),
+      migrationLoaderStrategies: [{ extensions: ['.sql'], loader }],
       direction: 'up',
       migrationsTable: table,
       migrationsSchema: schema,
@@ -54,11 +59,35 @@ export async function migrate(
       createSchema: true,
       noLock: true,
       log: () => undefined,
+    }).catch((error: unknown) => {
+      // The error keeps its SQLSTATE, by which the caller decides on a retry.
+      if (error instanceof Error && current !== '') error.message = `${current}: ${error.message}`;
+      throw error;
     });
     if (applied.length > 0)
       logger.info({ schema, migrations: applied.map(({ name }) => name) }, 'schema migrated');
   };
   await changeSchema(server, { name: `The migration of ${schema}`, isNeeded, apply }, logger);
+}
+
+interface Migration {
+  readonly id: string;
+  readonly filePaths: string[];
+  readonly actions: { readonly up: (builder: { sql(text: string): void }) => void };
+}
+
+const maxMigrationBytes = 256 * 2 ** 20;
+
+/** Does what node-pg-migrate does for an SQL file, but reads it as editors save it, for example with a byte order mark. */
+function load(file: string, onBegin: () => void): Migration {
+  const text = readTextFile(file, maxMigrationBytes);
+  const start = Math.max(0, text.search(/^\s*--[\s-]*up\s+migration/im));
+  const [upSql = ''] = text.slice(start).split(/^\s*--[\s-]*down\s+migration/im);
+  const up: Migration['actions']['up'] = (builder) => {
+    onBegin();
+    builder.sql(upSql);
+  };
+  return { id: file, filePaths: [file], actions: { up } };
 }
 
 /**
@@ -103,7 +132,7 @@ async function findUnwritten(applied: readonly { name: string }[], directory: st
   const unwritten: string[] = [];
   for (const file of files.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }))) {
     if (applied.some(({ name }) => name === basename(file, '.sql'))) break;
-    if (hasStatements(await readFile(join(locate(directory), file), 'utf8'))) break;
+    if (hasStatements(readTextFile(join(locate(directory), file), maxMigrationBytes))) break;
     unwritten.push(file);
   }
   return unwritten;

@@ -24,6 +24,23 @@ describe('migrations', () => {
   });
   afterAll(() => postgres.remove());
 
+  it('are read as editors save them, and an error names its file', async () => {
+    const [config, folder] = [await postgres.create('saved'), newTempFolder()];
+    const run = () => migrate(config, 'saved', folder, pino({ level: 'silent' }));
+    writeFileSync(
+      join(folder, '0001_a.sql'),
+      '\uFEFFCREATE TABLE saved.a ();\r\n-- Down Migration\r\nDROP TABLE saved.a;',
+    );
+    writeFileSync(
+      join(folder, '0002_b.sql'),
+      '\uFEFF-- Up Migration\r\nALTER TABLE saved.a ADD b int;',
+      'utf16le',
+    );
+    await run();
+    writeFileSync(join(folder, '0003_c.sql'), 'ALTER TABLE saved.a ADD b int;');
+    await expect(run()).rejects.toThrow(/0003_c\.sql: column "b" of relation "a" already exists/);
+  });
+
   it('run once when four instances start at the same time', async () => {
     const config = await postgres.create('inventory');
     const said: string[] = [];

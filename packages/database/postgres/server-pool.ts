@@ -347,7 +347,9 @@ export class ServerPool {
   }
 
   private translate(cause: unknown, leaseDeadline: LeaseDeadline): Error {
-    if (cause instanceof Problem) return cause;
+    // pg reports two statements with one name in a plain error. That is a mistake in the code, and no outage.
+    if (cause instanceof Problem || /^Error: Prepared statements must be/.test(String(cause)))
+      return cause as Error;
     // The server was the primary when the request chose it, but is now a replica or a demoted primary. If instead
     // `evolve` has made the database read-only, the error has a hint for the user, which is passed on.
     if (hasSqlState(cause, sqlState.readOnlyTransaction))

@@ -9,6 +9,8 @@ import { isClosedDatabase, isConnectionFailure, sqlState, sqlStateOf } from './s
  */
 const startDeadlineMs = 150_000;
 const startPollMs = 20;
+/** The cause may be a mistake, such as a wrong name in the URL, which its author should see long before the deadline. */
+const warnEveryMs = 5_000;
 
 /**
  * Waits until the database is usable.
@@ -24,7 +26,12 @@ export async function waitForStart(
   const sinceMs = performance.now();
   let refusal = await missing();
   if (refusal !== undefined) logger.info({ refusal }, 'waiting for a database that takes writes');
+  let warnedAtMs = sinceMs;
   while (refusal !== undefined) {
+    if (performance.now() - warnedAtMs > warnEveryMs) {
+      warnedAtMs = performance.now();
+      logger.warn(`still waiting for the database: ${refusal}`);
+    }
     if (performance.now() - sinceMs > deadlineMs)
       throw new Error(`No database took writes for ${deadlineMs} ms: ${refusal}`);
     await delay(pollMs);

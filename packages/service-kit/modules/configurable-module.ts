@@ -1,5 +1,6 @@
 import type { DynamicModule, FactoryProvider, InjectionToken, ModuleMetadata } from '@nestjs/common';
-import { checked } from '../config/read-variables.js';
+import { ModulesContainer } from '@nestjs/core';
+import { checked, ConfigurationError } from '../config/read-variables.js';
 
 /** Options that depend on other providers, such as Nest's `ConfigService`. */
 export interface AsyncOptions<Options>
@@ -36,8 +37,15 @@ export function configurableModule<Options extends object>(
     static forRootAsync({ imports = [], inject = [], useFactory }: AsyncOptions<Options>): DynamicModule {
       const provider = {
         provide: token,
-        inject,
-        useFactory: async (...parts: unknown[]) => check(await useFactory(...parts)),
+        inject: [ModulesContainer, ...inject],
+        useFactory: async (modules: ModulesContainer, ...parts: unknown[]) => {
+          // Nest would give each provider one of the two global modules, and silently ignore the other module's options.
+          if ([...modules.values()].filter(({ metatype }) => metatype === this).length > 1)
+            throw new ConfigurationError(
+              `${this.name} is imported twice: keep one call of its forRoot or forRootAsync`,
+            );
+          return check(await useFactory(...parts));
+        },
       };
       return { module: this, global: true, imports, providers: [provider], exports: [token] };
     }

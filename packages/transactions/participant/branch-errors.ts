@@ -57,7 +57,7 @@ export class BranchErrors {
 const passingSqlStates = /^(40|53|57|55P03)/;
 
 /** Returns the text of an error, or undefined if its cause is an outage or contention. */
-function findOwnError(error: unknown): string | undefined {
+export function findOwnError(error: unknown): string | undefined {
   if (!(error instanceof Error)) return String(error);
   if (error instanceof BranchBusy || error instanceof TurnOver) return undefined;
   if (error instanceof Problem && error.httpStatus >= 500) {

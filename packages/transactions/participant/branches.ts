@@ -1,11 +1,14 @@
 import { v5 as uuidv5 } from 'uuid';
+import { z } from 'zod';
+import { Problem } from '#contract/errors/problem.js';
 import type { Sql } from '#database/postgres/sql.js';
+import { findOwnError } from './branch-errors.js';
 import { only, type BranchHandler, type BranchKey, type Change } from './branch-handler.js';
 
 /** `code` is the code of `refuse`, or `invalid-payload`, `cancelled`, `unknown-transaction` or `contradiction`. */
 export type BranchResult =
   | { readonly outcome: 'done' }
-  | { readonly outcome: 'refused'; readonly code: string };
+  | { readonly outcome: 'refused'; readonly code: string; readonly detail?: string };
 
 /** The namespace of the keys in the fence. A change would run every earlier message again. */
 const keyNamespace = '6f1c2b1e-5d0a-4c57-9a53-3f0f6b7d8e21';
@@ -50,7 +53,7 @@ export class Branches {
     payload?: NoInfer<Payload>,
   ): Promise<BranchResult> {
     const key = this.keyOf(handler, id);
-    return resultOf(await only(handler.confirm(this.sql, [key])), ['confirmed'], handler, payload);
+    return resultOf(await run(handler.confirm(this.sql, [key])), ['confirmed'], handler, payload);
   }
 
   /** Takes back the work of `apply` or `try`. If that message has not arrived yet, it will be refused. */
@@ -60,7 +63,7 @@ export class Branches {
     payload?: NoInfer<Payload>,
   ): Promise<BranchResult> {
     const key = { ...this.keyOf(handler, id), code: 'cancelled' };
-    return resultOf(await only(handler.cancel(this.sql, [key])), ['cancelled', 'refused'], handler, payload);
+    return resultOf(await run(handler.cancel(this.sql, [key])), ['cancelled', 'refused'], handler, payload);
   }
 
   private async begin<Payload>(
@@ -71,8 +74,9 @@ export class Branches {
   ): Promise<BranchResult> {
     const key = this.keyOf(handler, id);
     const parsed = handler.action.payload.safeParse(given);
-    if (!parsed.success) return refused('invalid-payload');
-    const result = await only(handler[step](this.sql, [{ ...key, payload: parsed.data }]));
+    if (!parsed.success)
+      return { outcome: 'refused', code: 'invalid-payload', detail: z.prettifyError(parsed.error) };
+    const result = await run(handler[step](this.sql, [{ ...key, payload: parsed.data }]));
     if (result.result === 'refused') return refused(result.code);
     handler.changed?.(parsed.data);
     return done;
@@ -100,4 +104,11 @@ function resultOf<Payload>(
   if (!goals.includes(fence.state)) return refused('contradiction');
   if (payload !== undefined) handler.changed?.(payload);
   return done;
+}
+
+/** The pool takes a missing table for a server that has lost its data. Here, a misspelt name is the likelier cause. */
+function run<Result>(step: Promise<readonly Result[]>): Promise<Result> {
+  return only(step).catch((error: unknown) => {
+    throw error instanceof Problem && findOwnError(error) !== undefined ? (error.cause ?? error) : error;
+  });
 }

@@ -6,6 +6,7 @@ import { Trace } from '#service-kit/trace/trace.js';
 import type { Sql } from '#database/postgres/sql.js';
 import { branchOf, type Branch } from '../branches/branch.js';
 import type { BranchDatabase } from '../participant/branch-database.js';
+import { findOwnError } from '../participant/branch-errors.js';
 import type { BranchHandler } from '../participant/branch-handler.js';
 import { wirePhase, type ParticipantPhase } from '../participant/branch-message.js';
 import { Participant } from '../participant/participant.js';
@@ -183,7 +184,9 @@ export class SequenceCheck<Payload> {
       `${this.check.handler.action.name} fails after: ${script.map((step) => step.join(' and at once ')).join(', ')}`,
       ...new Set(right.map((one) => `  expected  ${describe(one)}`)),
       `  actual    ${describe(actual)}`,
-      ...(actual.answers.includes('silent') ? [`  error     ${String(this.lastError)}`] : []),
+      ...(actual.answers.includes('silent')
+        ? [`  error     ${findOwnError(this.lastError) ?? String(this.lastError)}`]
+        : []),
     ];
     throw new Error(lines.join('\n'));
   }

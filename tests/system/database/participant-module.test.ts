@@ -105,7 +105,10 @@ it('confirms only what it has tried, and cancels nothing that is confirmed', asy
 
 it('has no effect after a wrong payload, a missing id, or a step that throws', async () => {
   const { payload, free } = await newShow('broken');
-  expect(await one.apply(book, 'wrong', { show: 7 })).toEqual(refused('invalid-payload'));
+  expect(await one.apply(book, 'wrong', { show: 7 })).toEqual({
+    ...refused('invalid-payload'),
+    detail: expect.stringContaining('show'),
+  });
   await expect(one.apply(book, undefined, payload)).rejects.toThrow('needs the id of its message');
   await expect(one.apply(book, 'throws', payload)).rejects.toThrow('a mistake after the update');
   expect(await free()).toBe(5);
@@ -118,4 +121,20 @@ it.each([
   await expect(
     Test.createTestingModule({ imports: [DatabaseModule.forRoot({ url })] }).compile(),
   ).rejects.toThrow(advice);
+});
+
+it.each([
+  [{ name: 'misspelt', text: 'SELECT FROM tickets.shoes' }, 'relation "tickets.shoes" does not exist'],
+  [{ name: 'save-work', text: 'SELECT 1' }, "'save-work' was used for a different statement"],
+])('reports the statement %j as a mistake, and not as an outage', async (statement, cause) => {
+  const step = (sql) => sql.run(statement, []);
+  const wrong = defineHandler({ schema: 'tickets', action: book.action, apply: step, compensate: step });
+  await expect(one.apply(wrong, statement.name, { show: '' })).rejects.toThrow(cause);
+});
+
+it('refuses a module that is imported twice', async () => {
+  const imports = [1, 2].map(() => DatabaseModule.forRoot({ url: database.connectionString }));
+  await expect(Test.createTestingModule({ imports }).compile()).rejects.toThrow(
+    'DatabaseModule is imported twice',
+  );
 });

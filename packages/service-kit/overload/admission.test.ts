@@ -82,14 +82,26 @@ describe('the queues', () => {
     expect(admission.isOverloaded).toBe(false);
   });
 
+  const complete = (count, tookMs) => {
+    const tickets = enter('order', count);
+    turn();
+    nowMs += tookMs;
+    for (const ticket of tickets) admission.release('order', ticket);
+    return admission.isOverloaded;
+  };
+
+  it.each([
+    ['one at a time on an idle CPU', 1, false, true],
+    ['one at a time on a busy CPU', 1, true, true],
+    ['several at a time on an idle CPU', 4, false, true],
+    ['several at a time on a busy CPU without shedding', 4, true, false],
+  ])('report no overload for slow orders that run %s', (_, count, isBusy, isShedding) => {
+    [isCpuBusy, sheds] = [isBusy, isShedding];
+    expect(Array.from({ length: 100 }, () => complete(count, 400))).not.toContain(true);
+  });
+
   it('report no overload once requests are fast again, however few they are', () => {
-    const complete = (count, tookMs) => {
-      const tickets = enter('order', count);
-      turn();
-      nowMs += tookMs;
-      for (const ticket of tickets) admission.release('order', ticket);
-      return admission.isOverloaded;
-    };
+    isCpuBusy = true;
     expect(complete(16, 7_000)).toBe(true);
     tickAfter(calmMs);
     expect(complete(1, 20)).toBe(false);

@@ -155,9 +155,9 @@ export class Admission {
     return orders.inFlight + orders.waiting + reads.inFlight + reads.waiting;
   }
 
-  /** True if the process gets more requests than it completes in time. */
+  /** True if the process gets more requests than it completes in time, and sheds load. */
   get isOverloaded(): boolean {
-    return this.isRecent(this.orders.lateAtMs) || this.isRecent(this.reads.lateAtMs);
+    return this.parts.settings.sheds && this.isRecent(Math.max(this.orders.lateAtMs, this.reads.lateAtMs));
   }
 
   /** Maximum delay of the event loop since the previous call. */

@@ -57,7 +57,7 @@ const smoothing = 1 / 32;
  */
 export class RequestQueue {
   inFlight = 0;
-  /** The last time at which requests waited or took too long. */
+  /** The last time at which requests waited too long, or slowed each other down. */
   lateAtMs = Number.NEGATIVE_INFINITY;
   readonly limit: AdaptiveLimit;
   /** Since when requests have been waiting without a break. */
@@ -132,7 +132,9 @@ export class RequestQueue {
     const tookMs = nowMs - ticket.startedAtMs;
     this.usualMs += (tookMs - this.usualMs) * smoothing;
     // With few requests, the usual duration remembers an outage for long. So a fast request is no sign of an overload.
-    if (Math.min(tookMs, this.usualMs) > this.options.inTimeMs * lateShare) this.lateAtMs = nowMs;
+    const isSlow = Math.min(tookMs, this.usualMs) > this.options.inTimeMs * lateShare;
+    // Slow work that runs alone, or while the CPU has room, waits for another service. Fewer requests would not help it.
+    if (isSlow && this.inFlight > 1 && this.options.isCpuBusy()) this.lateAtMs = nowMs;
     this.limit.recordWork(ticket.startedAtMs, nowMs, this.inFlight);
     this.inFlight -= 1;
   }

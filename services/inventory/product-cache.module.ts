@@ -4,6 +4,7 @@ import { Metrics, Problem } from 'tristate-shop/service';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { Logger } from '#service-kit/logging/logger.js';
 import { Settings } from '#service-kit/settings/settings.js';
+import { observeRedis } from './adapters/observe-redis.js';
 import { productCacheOptions } from './adapters/product-cache.js';
 import { ProductSource } from './adapters/product-source.js';
 import { readCacheConfig } from './config.js';
@@ -16,6 +17,7 @@ export const productCacheModule: DynamicModule = {
     inject: [ContextDatabases, Metrics, Settings, Logger],
     useFactory: ({ inventory }: ContextDatabases, metrics: Metrics, settings: Settings, logger: Logger) => {
       const { redis, maxReplicaLagMs } = readCacheConfig();
+      observeRedis(redis, metrics.traffic);
       return {
         ...productCacheOptions(maxReplicaLagMs),
         redis,

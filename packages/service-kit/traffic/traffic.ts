@@ -42,10 +42,10 @@ export class Traffic {
   term: number | undefined;
   /** Member of the store that is its leader, if this process observes the store. */
   storeLeader: string | undefined;
-  private readonly pulseListeners: Array<() => void> = [];
+  private readonly pulseListeners: Array<(pulse: Pulse) => void> = [];
 
-  /** Has `listener` called at each reading of the counters, for observations that only the console needs. */
-  onPulse(listener: () => void): void {
+  /** Passes each reading of the counters to `listener`, which may add observations that only the console needs. */
+  onPulse(listener: (pulse: Pulse) => void): void {
     this.pulseListeners.push(listener);
   }
 
@@ -108,9 +108,8 @@ export class Traffic {
   }
 
   pulse(name: string): Pulse {
-    for (const listener of this.pulseListeners) listener();
     const { user, system } = process.cpuUsage();
-    return {
+    const pulse: Pulse = {
       name,
       startedAtMs: Math.round(performance.timeOrigin),
       clockMs: Date.now(),
@@ -133,5 +132,7 @@ export class Traffic {
       ...(this.term !== undefined && { term: this.term }),
       ...(this.storeLeader !== undefined && { storeLeader: this.storeLeader }),
     };
+    for (const listener of this.pulseListeners) listener(pulse);
+    return pulse;
   }
 }

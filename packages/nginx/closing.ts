@@ -1,5 +1,5 @@
 /** Only the front door of a launcher has a revision. */
-interface Revised {
+export interface Revised {
   readonly revision?: number;
 }
 

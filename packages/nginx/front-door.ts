@@ -36,6 +36,7 @@ import {
 import { passwordRejectionLines } from './passwords.js';
 import { frontDoorProblems, problemBody } from './problems.js';
 import { reserveErrorPageLines, reserveLocation, reserveUpstreamLines } from './reserves.js';
+import { resultFormatLines, resultLogLines } from './results-log.js';
 import { isInMonolith, isLimited, limitedServices, routesOf, type Route } from './routes.js';
 import { clientLines, connectionLines, listenOptions, type ClientOptions } from './clients.js';
 import { balancingKeyLines, upstreamLines, type UpstreamServer } from './upstream.js';
@@ -110,6 +111,7 @@ export function renderFrontDoor(given: FrontDoor): string {
       ...clientLines(door),
       ...httpLines(),
       ...failedRequestLines(door),
+      ...resultFormatLines(door),
       ...limitZoneLines(door),
       ...balancingKeyLines(door.strategy),
       ...(addedOf(door).length > 0 ? addedMapLines(door.trustedProxies) : []),
@@ -207,6 +209,7 @@ function serverLines(door: SplitDoor): string[] {
       '',
       // Its `rewrite` skips each later `set` of the server, and an error page without an address would be a redirect.
       ...closingLines(door),
+      ...resultLogLines(door),
       'location = /healthz {',
       '  default_type application/json;',
       '  add_header X-Served-By front-door always;',

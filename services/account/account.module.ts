@@ -1,6 +1,7 @@
 import { Module, type OnModuleInit } from '@nestjs/common';
 import { Audit, Participant, participantMigrations } from 'tristate-shop/participant';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
+import { CustomerResultsModule } from '#service-kit/modules/customer-results.module.js';
 import type { SchemaMigrations } from '#service-kit/process/schemas.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { AccountsController } from './api/accounts.controller.js';
@@ -14,7 +15,7 @@ import { TransfersModule } from './transfers/transfers.module.js';
 
 /** Accounts with their balances, and the login of their owners. */
 @Module({
-  imports: [TransfersModule],
+  imports: [CustomerResultsModule, TransfersModule],
   controllers: [AccountsController],
   providers: [
     { provide: AccountConfig, useFactory: readAccountConfig },

@@ -5,6 +5,7 @@ import { PriceSource } from '#contract/inventory/price-source.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Logger } from '#service-kit/logging/logger.js';
+import { CustomerResultsModule } from '#service-kit/modules/customer-results.module.js';
 import type { SchemaMigrations } from '#service-kit/process/schemas.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { serveInventory } from './api/inventory.grpc.js';
@@ -24,6 +25,7 @@ import { createSearchIndexes } from './adapters/search-indexes.js';
 /** Products with their prices and stock. Global, since orders in the same process read its prices. */
 @Global()
 @Module({
+  imports: [CustomerResultsModule],
   controllers: [ProductsController, ProductAdminController],
   providers: [
     typedFactory({

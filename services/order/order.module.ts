@@ -9,6 +9,7 @@ import { orderPaths } from '#contract/order/openapi.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { DocsModule } from '#service-kit/http/docs.module.js';
 import { Logger } from '#service-kit/logging/logger.js';
+import { CustomerResultsModule } from '#service-kit/modules/customer-results.module.js';
 import { RestClientsModule } from '#service-kit/modules/rest-clients.module.js';
 import type { SchemaMigrations } from '#service-kit/process/schemas.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
@@ -27,7 +28,7 @@ import { OrderAdapters } from './order-adapters.js';
 
 /** Places orders, and finishes those that stayed PENDING. */
 @Module({
-  imports: [DocsModule, RestClientsModule],
+  imports: [CustomerResultsModule, DocsModule, RestClientsModule],
   controllers: [OrdersController, ResumeController],
   providers: [
     OrderAdapters,

@@ -1,6 +1,7 @@
 import { Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { ConsistentReader, Database, Metrics } from 'tristate-shop/service';
 import { Logger } from '#service-kit/logging/logger.js';
+import { CustomerResultsModule } from '#service-kit/modules/customer-results.module.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { SearchController } from './api/search.controller.js';
 import { IndexFollower } from './adapters/index-follower.js';
@@ -8,6 +9,7 @@ import { PostgresProducts } from './adapters/stored-products.js';
 
 /** The product search, with its own index in memory. */
 @Module({
+  imports: [CustomerResultsModule],
   controllers: [SearchController],
   providers: [
     typedFactory({

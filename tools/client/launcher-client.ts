@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { resultsSchema, type Results } from '#contract/console/availability-results.js';
 import { removedSchema } from '#contract/control/fault-schemas.js';
 import {
   deleteOldReplySchema,
@@ -23,6 +24,8 @@ import { AdminCalls } from './admin-calls.js';
 import { Failure } from './failure.js';
 import { FrontDoorClient } from './front-door-client.js';
 
+/** Later results would no longer describe the present. */
+const resultsTimeoutMs = 2_000;
 /** The checks before a run of `evolve` read the databases. */
 const evolveTimeoutMs = 60_000;
 /** The launcher first looks up each old order in the new databases. */
@@ -74,6 +77,13 @@ export class LauncherClient {
     const call = { method: 'GET', path: '/machines' } as const;
     const failure = 'The launcher could not report the load of its machines';
     return (await this.admin.request(call, machineLoadsSchema.nullable(), failure)) ?? undefined;
+  }
+
+  /** The latest results of customers' requests at nginx; undefined at stages without nginx. */
+  async results(): Promise<Results | undefined> {
+    const call = { method: 'GET', path: '/results', timeoutMs: resultsTimeoutMs } as const;
+    const failure = 'The launcher could not report the results at nginx';
+    return (await this.admin.request(call, resultsSchema.nullable(), failure)) ?? undefined;
   }
 
   /** Suspends the CPU quotas of all machines for `forMs`; 0 restores them. */

@@ -65,6 +65,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     pauses,
     listDisturbances: () => actions.listDisturbances(),
     readMachines: async () => launcherClient()?.machineLoads(),
+    readResults: async () => launcherClient()?.results(),
     takeVisits: () => sales.takeOutcomes(),
     where: config.where,
     can: () => capabilitiesOf(commandLine, parent, launcher),

@@ -1,31 +1,31 @@
+import { activities, type Activity } from './availability-results.js';
 import {
   abilities,
-  activities,
   type Ability,
-  type Activity,
   type Availability,
   type Cause,
   type CauseCode,
+  type Part,
   type ToldAvailability,
 } from './availability.js';
 
+type Absence = Exclude<Part['state'], 'responding'>;
+
 interface AvailabilityWords {
   readonly activities: Readonly<Record<Activity, string>>;
-  readonly abilities: Readonly<Record<Ability, (activities: string) => string>>;
-  /** Orders alone are refused without harm, and customers can repeat them. */
-  readonly ordersWait: string;
-  readonly reasons: Readonly<Record<CauseCode, (subject: string) => string>>;
-  readonly start: (names: string) => string;
-  readonly resume: (names: string) => string;
+  readonly abilities: Readonly<Record<Ability | 'slow', (activities: string) => string>>;
+  /** An order without a confirmation has not always failed: it can be pending. */
+  readonly noOrders: string;
+  readonly stopped: (services: string) => string;
+  readonly database: (cluster: string) => string;
+  readonly reasons: Readonly<Record<CauseCode, (subjects: string, isPlural: boolean) => string>>;
+  /** By the state of a missing part, or by a cause whose parts respond. */
+  readonly advice: Readonly<Record<Absence | 'rejecting' | 'slow' | 'failing', (names: string) => string>>;
   readonly because: (statement: string, reasons: readonly string[]) => string;
+  readonly although: (statement: string, reasons: readonly string[]) => string;
   readonly sentences: (sentences: readonly string[]) => string;
   readonly and: (items: readonly string[]) => string;
-  readonly or: (items: readonly string[]) => string;
 }
-
-const ofCluster = (cluster: string): string => (cluster === '' ? 'the database' : `the ${cluster} database`);
-const isPlural = (names: string): boolean => names.includes(',');
-const notResponding = (names: string): string => `${names} ${isPlural(names) ? 'do' : 'does'} not respond`;
 
 const english: AvailabilityWords = {
   activities: { orders: 'orders', pages: 'pages', logIns: 'log-ins' },
@@ -33,44 +33,39 @@ const english: AvailabilityWords = {
     no: (what) => `${what} fail`,
     partly: (what) => `some ${what} may fail`,
     unknown: (what) => `it is unknown whether ${what} work`,
+    slow: (what) => `${what} are slow`,
     yes: (what) => `${what} work`,
   },
-  ordersWait: 'orders wait',
+  noOrders: 'no order is confirmed',
+  stopped: (services) => `requests to ${services} fail`,
+  database: (cluster) => (cluster === '' ? 'the database' : `the ${cluster} database`),
   reasons: {
-    'no-nginx': () => 'nginx does not respond, and each request passes through it',
-    'no-instance': (service) => `no instance of ${service} responds`,
-    'instance-gets-requests': (names) => `${notResponding(names)}, and nothing keeps requests away`,
-    'no-coordinator': () => 'no coordinator has taken over yet',
-    'no-database': (cluster) => `no server of ${ofCluster(cluster)} responds`,
-    'no-replica': (cluster) => `no replica${cluster && ` of ${ofCluster(cluster)}`} can confirm a write`,
-    'no-failover': () => 'no database failover renews the lease of the primary',
-    'no-promotion-without-store': (cluster) =>
-      `${ofCluster(cluster)} has no primary, and the store has no quorum to appoint one`,
-    'no-safe-promotion': (cluster) =>
-      `${ofCluster(cluster)} has no primary, and no running replica is certain to have every confirmed order`,
-    'manual-promotion': (cluster) => `${ofCluster(cluster)} has no primary, and its failover is manual`,
-    'no-primary': (cluster) => `${ofCluster(cluster)} has no primary yet`,
-    'cut-from-primary': (names) => `${names} cannot use the primary`,
-    overload: (service) => `${service} is overloaded, and rejects what it cannot answer in time`,
-    unexplained: (names) => `requests fail at ${names}, and no report of the shop says why`,
+    down: (who, isPlural) => `${who} ${isPlural ? 'are' : 'is'} down`,
+    silent: (who, isPlural) => `${who} ${isPlural ? 'do' : 'does'} not respond`,
+    rejecting: (who, isPlural) =>
+      `${who} ${isPlural ? 'reject' : 'rejects'} requests, because too many arrive`,
+    slow: (who) => `most responses of ${who} are late`,
+    failing: (who) => `requests fail at ${who}`,
+    'no-primary': (who, isPlural) => `${who} ${isPlural ? 'have' : 'has'} no primary`,
+    'no-promotion': (who) => `no replica of ${who} may replace the lost primary`,
+    'no-replica': (who) => `no replica of ${who} can confirm a write`,
+    'no-leader': (who) => `no ${who} has taken over yet`,
+    'no-quorum': () => 'the store has no quorum to appoint a new primary',
     'no-report': () => 'no process has reported its state',
-    'no-quorum': () => 'the store has no quorum, so a failed primary would not be replaced',
-    'no-redis': () => 'Redis does not respond, so the database takes its reads',
-    'no-search': () => 'search does not respond, so the database answers searches',
-    'no-control-plane': () =>
-      'the control plane does not respond, so a silent instance would keep its requests',
-    'no-added-service': (service) => `no instance of ${service} responds, so its own routes fail`,
-    spare: (names) => `${notResponding(names)}, and others do the work`,
   },
-  start: (names) => `start ${names}`,
-  resume: (names) => `resume or reconnect ${names}`,
+  advice: {
+    down: (names) => `start ${names}`,
+    silent: (names) => `resume or reconnect ${names}`,
+    unreachable: (names) => `start or resume ${names}`,
+    rejecting: () => 'lower the load, or add instances',
+    slow: (names) => `look for a busy or delayed part at or behind ${names}`,
+    failing: (names) => `read the logs of ${names}`,
+  },
   because: (statement, reasons) => `${statement}: ${reasons.join('; ')}`,
+  although: (statement, reasons) => `${statement}, although ${reasons.join(', and ')}`,
   sentences: (all) => all.map((one) => `${one.charAt(0).toUpperCase()}${one.slice(1)}.`).join(' '),
   and: (items) => new Intl.ListFormat('en-GB').format(items),
-  or: (items) => new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(items),
 };
-
-const ofClusterInChinese = (cluster: string): string => (cluster === '' ? '数据库' : `${cluster} 数据库`);
 
 const chinese: AvailabilityWords = {
   activities: { orders: '下单', pages: '浏览', logIns: '登录' },
@@ -78,40 +73,38 @@ const chinese: AvailabilityWords = {
     no: (what) => `无法${what}`,
     partly: (what) => `部分${what}请求可能失败`,
     unknown: (what) => `不确定能否${what}`,
+    slow: (what) => `${what}变慢`,
     yes: (what) => `${what}正常`,
   },
-  ordersWait: '订单需要等待',
+  noOrders: '订单无法确认',
+  stopped: (services) => `发往${services}的请求会失败`,
+  database: (cluster) => `${cluster}数据库`,
   reasons: {
-    'no-nginx': () => 'nginx 没有响应，而每个请求都要经过它',
-    'no-instance': (service) => `${service} 的所有实例都没有响应`,
-    'instance-gets-requests': (names) => `${names} 没有响应，却仍会收到请求`,
-    'no-coordinator': () => '还没有协调者接管',
-    'no-database': (cluster) => `${ofClusterInChinese(cluster)}的所有服务器都没有响应`,
-    'no-replica': (cluster) => `${cluster && ofClusterInChinese(cluster)}没有副本可以确认写入`,
-    'no-failover': () => '没有故障转移服务为主库续租',
-    'no-promotion-without-store': (cluster) =>
-      `${ofClusterInChinese(cluster)}没有主库，而存储失去了多数派，无法指定新主库`,
-    'no-safe-promotion': (cluster) =>
-      `${ofClusterInChinese(cluster)}没有主库，而运行中的副本未必有全部已确认的订单`,
-    'manual-promotion': (cluster) => `${ofClusterInChinese(cluster)}没有主库，而故障转移是手动的`,
-    'no-primary': (cluster) => `${ofClusterInChinese(cluster)}暂时没有主库`,
-    'cut-from-primary': (names) => `${names} 无法使用主库`,
-    overload: (service) => `${service} 过载，会拒绝来不及处理的请求`,
-    unexplained: (names) => `${names} 上有请求失败，而商店的报告没有说明原因`,
+    down: (who) => `${who}已宕机`,
+    silent: (who) => `${who}没有响应`,
+    rejecting: (who) => `请求过多，${who}正在拒绝请求`,
+    slow: (who) => `${who}的大多数响应耗时过长`,
+    failing: (who) => `${who}上有请求失败`,
+    'no-primary': (who) => `${who}没有可用的主库`,
+    'no-promotion': (who) => `${who}失去了主库，且没有副本可以接替`,
+    'no-replica': (who) => `${who}没有副本可以确认写入`,
+    'no-leader': () => '还没有协调者接管',
+    'no-quorum': () => '存储失去了多数派，无法指定新主库',
     'no-report': () => '没有进程报告自己的状态',
-    'no-quorum': () => '存储失去了多数派，主库一旦故障将无法替换',
-    'no-redis': () => 'Redis 没有响应，读取改由数据库承担',
-    'no-search': () => 'search 没有响应，搜索改由数据库承担',
-    'no-control-plane': () => '控制平面没有响应，无响应的实例将不会被摘除',
-    'no-added-service': (service) => `${service} 的所有实例都没有响应，它自己的路由不可用`,
-    spare: (names) => `${names} 没有响应，工作由其他进程承担`,
   },
-  start: (names) => `请启动 ${names}`,
-  resume: (names) => `请恢复或重新连接 ${names}`,
+  advice: {
+    down: (names) => `请启动${names}`,
+    silent: (names) => `请恢复或重新连接${names}`,
+    unreachable: (names) => `请启动或恢复${names}`,
+    rejecting: () => '请降低负载，或增加实例',
+    slow: (names) => `请检查${names}及其下游是否繁忙或有延迟`,
+    failing: (names) => `请查看${names}的日志`,
+  },
   because: (statement, reasons) => `${statement}：${reasons.join('；')}`,
-  sentences: (all) => all.map((one) => `${one}。`).join(''),
+  although: (statement, reasons) => `${statement}，但${reasons.join('；')}`,
+  // A space separates a Latin name from Chinese characters.
+  sentences: (all) => `${all.join('。')}。`.replace(/(?<=\p{sc=Han})(?=\w)|(?<=\w)(?=\p{sc=Han})/gu, ' '),
   and: (items) => new Intl.ListFormat('zh').format(items),
-  or: (items) => items.join(' 或 '),
 };
 
 export function withText(availability: Availability): ToldAvailability {
@@ -122,26 +115,41 @@ export function withText(availability: Availability): ToldAvailability {
 /** Says what customers can do now, why not more, and what an operator can do. The worst news comes first. */
 export function describeAvailability(availability: Availability, language: 'en' | 'zh'): string {
   const words = language === 'zh' ? chinese : english;
-  const { causes } = availability;
-  const [first = '', ...others] = abilities.flatMap((ability) => {
-    const able = activities.filter((activity) => availability[activity] === ability);
-    if (able.length === 0) return [];
-    if (ability === 'no' && able.join() === 'orders') return words.ordersWait;
-    return words.abilities[ability](words.and(able.map((activity) => words.activities[activity])));
-  });
-  // Several clusters can have the same reason and the same remedy.
-  const reasons = new Set(causes.map(({ code, subject }) => words.reasons[code](subject)));
-  const remedies = new Set(causes.flatMap((cause) => describeRemedy(cause, words)));
-  return words.sentences([
-    reasons.size === 0 ? first : words.because(first, [...reasons]),
-    ...others,
-    ...remedies,
-  ]);
+  const { causes, slow, stopped } = availability;
+  const tell = (state: Ability | 'slow'): string[] => {
+    const told = activities.filter((one) => state === (slow.includes(one) ? 'slow' : availability[one]));
+    if (told.length === 0) return [];
+    if (state === 'no' && told.join() === 'orders') return [words.noOrders];
+    return [words.abilities[state](words.and(told.map((activity) => words.activities[activity])))];
+  };
+  const limits = [
+    ...abilities.filter((ability) => ability !== 'yes').flatMap(tell),
+    ...(stopped.length === 0 ? [] : [words.stopped(words.and(stopped))]),
+    ...tell('slow'),
+  ];
+  const [first = '', ...others] = [...limits, ...tell('yes')];
+  const nameOf = ({ subject }: Cause): string =>
+    typeof subject === 'string' ? subject : words.database(subject.cluster);
+  const reasons = Array.from(
+    Map.groupBy(causes, ({ code }) => code),
+    ([code, same]) => {
+      const names = [...new Set(same.map(nameOf))];
+      return words.reasons[code](words.and(names), names.length > 1);
+    },
+  );
+  const explain = limits.length === 0 ? words.although : words.because;
+  const statement = reasons.length === 0 ? first : explain(first, reasons);
+  return words.sentences([statement, ...others, ...advise(causes, words)]);
 }
 
-function describeRemedy({ awaited }: Cause, words: AvailabilityWords): string[] {
-  if (awaited.length === 0) return [];
-  const down = awaited.filter(({ state }) => state === 'down');
-  const names = words.or((down.length > 0 ? down : awaited).map(({ name }) => name));
-  return [down.length > 0 ? words.start(names) : words.resume(names)];
+function advise(causes: readonly Cause[], { advice, and }: AvailabilityWords): string[] {
+  const needs = causes.flatMap(({ code, subject, parts }): [keyof typeof advice, string][] =>
+    (code === 'rejecting' || code === 'slow' || code === 'failing') && typeof subject === 'string'
+      ? [[code, subject]]
+      : parts.flatMap(({ name, state }) => (state === 'responding' ? [] : [[state, name]])),
+  );
+  return Array.from(
+    Map.groupBy(needs, ([need]) => need),
+    ([need, same]) => advice[need](and([...new Set(same.map(([, name]) => name))])),
+  );
 }

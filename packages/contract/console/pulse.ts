@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { failFields, listedDisturbanceSchema, slowFields } from '../faults/disturbance.js';
+import { resultsSchema } from './availability-results.js';
 
 /** Numbers of calls by outcome. A rejection is a failure: it shows that nothing was done. */
 export interface Counts {
@@ -34,6 +35,13 @@ const workSchema = z.object({
 });
 export type Work = z.infer<typeof workSchema>;
 
+/** The part of a service's declaration that tells which requests depend on the service. */
+const dependenciesSchema = z.object({
+  routes: z.array(z.string()).readonly().optional(),
+  calls: z.array(z.string()).readonly().optional(),
+  orderBranch: z.string().optional(),
+});
+
 /**
  * Response of `GET /pulse`, which every process of the shop serves. All counters begin at the start of the
  * process, so that a lost response loses no data.
@@ -63,6 +71,12 @@ export const pulseSchema = z.object({
   /** Calls and messages of other services, over gRPC or the RPC. */
   incomingCalls: z.object({ inFlight: countSchema, ended: countSchema }),
   work: workSchema,
+  /** The latest results of orders, pages and log-ins. Set only by a process that serves such requests. */
+  results: resultsSchema.optional(),
+  /** The declarations of all services. Set together with `results`. */
+  declarations: z.record(z.string(), dependenciesSchema).optional(),
+  /** For each service whose module this process contains, the PostgreSQL cluster of each of its shards. */
+  clusters: z.record(z.string(), z.array(z.string())).optional(),
   /**
    * Calls of this process for requests, by the name or address of the process or server that was called.
    * Heartbeats, polls and the calls of the console are not included.

@@ -38,7 +38,7 @@ export function describeOutage(console: () => ConsoleUnderTest): void {
     await truth.keepDown(['account-1']);
     try {
       const sentence = await store.page
-        .locator('.availability', { hasText: 'others do the work' })
+        .locator('.availability', { hasText: 'although account-1 is down' })
         .boundingBox();
       expect((await stock.boundingBox()).y).toBeGreaterThanOrEqual(sentence.y + sentence.height);
     } finally {

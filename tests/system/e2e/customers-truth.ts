@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { LauncherClient } from '#client/launcher-client.js';
-import { abilities, activities, type Activity } from '#contract/console/availability.js';
+import { activities, type Activity } from '#contract/console/availability-results.js';
+import { abilities } from '#contract/console/availability.js';
 import { readRunRecord } from '#launcher/state/run-record.js';
 import { findStateFolder } from '#launcher/state/state-folder.js';
 import { tristate, type TestShop } from './shop.js';
@@ -10,8 +12,12 @@ import { waitUntil } from './wait-until.js';
 const deadlineMs = 90_000;
 /** Longer than the deadline of an order, so that a slow success counts. */
 const requestTimeoutMs = 5_000;
+const pauseMs = 100;
 /** Each instance of a service gets a request. */
 const tries = 2;
+const sku = 'MUG-BLU-1';
+/** A large page of the list, and the page of a product. */
+const pagePaths = ['/api/products?pageSize=50', `/api/products/${sku}`];
 
 const statusSchema = z.object({
   customers: z.object({
@@ -23,6 +29,9 @@ const statusSchema = z.object({
   }),
 });
 export type Statement = z.infer<typeof statusSchema>['customers'];
+
+/** On a busy machine, a shop without a fault can be slow. */
+const namesPart = ({ causes }: Statement): boolean => causes.some(({ code }) => code !== 'slow');
 
 type Shop = Pick<TestShop, 'url' | 'adminToken' | 'stateFolder'>;
 
@@ -50,15 +59,50 @@ export class CustomersTruth {
     );
   }
 
+  /** Resolves when the English statement matches. It sends no request, so earlier results soon cease to count. */
+  says(text: string | RegExp): Promise<Statement> {
+    let said = '';
+    const compare = async (): Promise<Statement | undefined> => {
+      const statement = await this.read();
+      said = statement.text.en;
+      return (typeof text === 'string' ? said === text : text.test(said)) ? statement : undefined;
+    };
+    return waitUntil(`the statement ${String(text)}`, deadlineMs, compare, () => said);
+  }
+
+  /** Repeats a request from several clients while `work` runs. @returns the statuses of the responses */
+  async whileSending(
+    activity: Activity,
+    clients: number,
+    work: () => Promise<unknown>,
+  ): Promise<Set<number>> {
+    const statuses = new Set<number>();
+    let endsAtMs = performance.now() + deadlineMs;
+    const repeat = async (): Promise<void> => {
+      for (let turn = 0; performance.now() < endsAtMs; turn += 1) {
+        statuses.add(await this.send(activity, turn));
+        await delay(pauseMs);
+      }
+    };
+    const sending = Promise.all(Array.from({ length: clients }, repeat));
+    try {
+      await work();
+    } finally {
+      endsAtMs = 0;
+      await sending;
+    }
+    return statuses;
+  }
+
   /** Resolves when the statement names a cause, and each of its claims agrees with the customer's answers. */
   explained(): Promise<Statement> {
-    return this.waitForTruth('a true statement with a cause', ({ causes }) => causes.length > 0);
+    return this.waitForTruth('a true statement with a cause', namesPart);
   }
 
   /** Starts all parts again. Resolves when the statement names no cause, and everything works. */
   async heal(): Promise<Statement> {
     await this.launcher.endAll();
-    return this.waitForTruth('a true statement without a cause', ({ causes }) => causes.length === 0);
+    return this.waitForTruth('a true statement without a cause', (statement) => !namesPart(statement));
   }
 
   async read(): Promise<Statement> {
@@ -84,19 +128,27 @@ export class CustomersTruth {
   }
 
   private async tryAll(): Promise<Record<Activity, number>> {
-    const count = async (status: number, send: () => Promise<Response>): Promise<number> => {
-      const responses = await Promise.all(Array.from({ length: tries }, () => send().catch(() => undefined)));
-      return responses.filter((response) => response?.status === status).length;
+    const count = async (activity: Activity): Promise<number> => {
+      const statuses = await Promise.all(
+        Array.from({ length: tries }, (_, turn) => this.send(activity, turn)),
+      );
+      return statuses.filter((status) => status === 200 || status === 201).length;
     };
-    const sku = 'MUG-BLU-1';
-    const [orders, pages, logIns] = await Promise.all([
-      count(201, () => this.post('/api/orders', { items: [{ sku, quantity: 1 }] })),
-      count(200, () =>
-        fetch(`${this.shop.url}/api/products/${sku}`, { signal: AbortSignal.timeout(requestTimeoutMs) }),
-      ),
-      count(201, () => this.post('/api/tokens', this.login)),
-    ]);
+    const [orders, pages, logIns] = await Promise.all([count('orders'), count('pages'), count('logIns')]);
     return { orders, pages, logIns };
+  }
+
+  /** Returns the status, or 0 without a response. */
+  private async send(activity: Activity, turn: number): Promise<number> {
+    const page = `${this.shop.url}${pagePaths[turn % pagePaths.length]}`;
+    const requests = {
+      orders: () => this.post('/api/orders', { items: [{ sku, quantity: 1 }] }),
+      pages: () => fetch(page, { signal: AbortSignal.timeout(requestTimeoutMs) }),
+      logIns: () => this.post('/api/tokens', this.login),
+    };
+    const response = await requests[activity]().catch(() => undefined);
+    await response?.arrayBuffer().catch(() => undefined);
+    return response?.status ?? 0;
   }
 
   private post(path: string, body: object, timeoutMs = requestTimeoutMs): Promise<Response> {

@@ -7,6 +7,7 @@ import { volumeOf } from '#backup/machine/servers.js';
 import { describeAsynchronous, describeWaiting } from '#client/cluster-notices.js';
 import type { Cluster } from '#client/database-client.js';
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
+import { LauncherClient } from '#client/launcher-client.js';
 import { DirectProcesses } from '#client/processes-client.js';
 import { readAvailability } from '#client/read-availability.js';
 import { describeAvailability, withText } from '#contract/console/availability-text.js';
@@ -100,7 +101,7 @@ function customersAsJson(availability: Availability): object {
     orders,
     pages,
     logIns,
-    causes: causes.map(({ code, parts }) => ({ code, parts })),
+    causes: causes.map(({ code, parts }) => ({ code, parts: parts.map(({ name }) => name) })),
     text,
   };
 }
@@ -123,6 +124,7 @@ function readLaunched(
     clusters,
     nginx: stateOf('nginx') === undefined ? undefined : nginx,
     absenceOf,
+    launcher: acts && new LauncherClient(acts.port, adminToken),
   });
 }
 
@@ -177,7 +179,7 @@ async function showRemote(options: ShopOptions): Promise<boolean> {
     processes: control.processes,
     clusters,
     nginx: 'responding',
-    absenceOf: () => 'down',
+    absenceOf: () => 'unreachable',
   });
   const processes = await inspectRemoteShop(control).catch(async (error: unknown) => {
     if (!options.json) process.stdout.write(tellCustomers(await reading).trimStart());

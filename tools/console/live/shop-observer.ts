@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '#client/database-client.js';
 import type { FaultList } from '#client/faults-client.js';
-import { withText } from '#contract/console/availability-text.js';
-import { deriveAvailability } from '#contract/console/availability.js';
+import type { Results } from '#contract/console/availability-results.js';
 import type {
   ActiveFault,
   ConsoleCapability,
@@ -18,7 +17,6 @@ import type { ListedMembers } from '#contract/membership/listed-members.js';
 import type { OrderedPauses } from '../processes/ordered-pauses.js';
 import type { RunningShop } from '../shop/running-shop.js';
 import { listFaults } from './active-faults.js';
-import { EarlierPulses, lastingStateOf } from './earlier-pulses.js';
 import type { LiveHub } from './live-hub.js';
 import { NamedClusters } from './named-clusters.js';
 import type { Observation } from './observed-process.js';
@@ -27,6 +25,7 @@ import { RepeatedRead } from './repeated-read.js';
 import { ServerStates } from './server-states.js';
 import { buildFrame } from './shop-frame.js';
 import { ShopProcesses } from './shop-processes.js';
+import { SteadyAvailability } from './steady-availability.js';
 
 const frameEveryMs = 500;
 /** A frame does not wait longer for responses. Late ones are in the next frame. */
@@ -57,6 +56,8 @@ interface ObserverParts {
   /** Those that the launcher makes. */
   readonly listDisturbances: () => Promise<readonly ListedDisturbance[]>;
   readonly readMachines: () => Promise<MachineLoads | undefined>;
+  /** Undefined unless the launcher runs nginx. */
+  readonly readResults: () => Promise<Results | undefined>;
   /** Returns the outcomes of the simulated visitors since the previous call. */
   readonly takeVisits: () => Counts;
   readonly where: Surroundings;
@@ -74,12 +75,13 @@ export class ShopObserver {
   onReading: ((reading: ShopReading) => void) | undefined;
   private readonly end = new AbortController();
   private readonly servers = new ServerStates();
-  private readonly pulses = new EarlierPulses();
   private readonly topology: RepeatedRead<Topology>;
   private readonly clusters: RepeatedRead<Cluster[] | undefined>;
   private readonly faults: RepeatedRead<FaultList>;
   private readonly disturbances: RepeatedRead<readonly ListedDisturbance[]>;
   private readonly machines: RepeatedRead<MachineLoads | undefined>;
+  private readonly results: RepeatedRead<Results | undefined>;
+  private availability = new SteadyAvailability();
   private processes: ShopProcesses | undefined;
   private hits = new RecentHits();
   private namedClusters = new NamedClusters();
@@ -96,6 +98,7 @@ export class ShopObserver {
     this.faults = new RepeatedRead(() => control.faults.list(), faultsEveryMs);
     this.disturbances = new RepeatedRead(parts.listDisturbances, 0);
     this.machines = new RepeatedRead(parts.readMachines, machinesEveryMs);
+    this.results = new RepeatedRead(parts.readResults, 0);
   }
 
   /** An unexpected error ends the console, which then starts again. Without frames it would be useless. */
@@ -129,7 +132,7 @@ export class ShopObserver {
       const isWatched = hub.viewers > 0;
       if (isWatched && !this.wasWatched) {
         this.processes?.forget();
-        this.pulses.forget();
+        this.availability = new SteadyAvailability();
         this.parts.takeVisits();
       }
       // The next page would show this old state as the present one.
@@ -149,7 +152,8 @@ export class ShopObserver {
     this.followTopology();
     const { processes } = this;
     if (processes === undefined) return;
-    await Promise.race([Promise.all([processes.ask(), this.disturbances.refresh()]), delay(maxWaitMs)]);
+    const reads = [processes.ask(), this.disturbances.refresh(), this.results.refresh()];
+    await Promise.race([Promise.all(reads), delay(maxWaitMs)]);
     this.publish(processes);
   }
 
@@ -161,6 +165,7 @@ export class ShopObserver {
       const hasNginx = this.plannedServers.some(({ kind }) => kind === 'nginx');
       this.processes = new ShopProcesses(topology, { frontDoor: shop.frontDoor.url, adminToken, hasNginx });
       this.hits = new RecentHits();
+      this.availability = new SteadyAvailability();
       this.namedClusters = new NamedClusters();
       this.existedAtMs = performance.now();
     } else if (topology === undefined && performance.now() - this.existedAtMs > endedAfterMs) {
@@ -218,8 +223,14 @@ export class ShopObserver {
       machines: this.machines.latest(),
       visits: this.parts.takeVisits(),
     });
-    const reports = { nginx: nginx && lastingStateOf(nginx), processes: this.pulses.add(observed), clusters };
-    const frame = { ...picture, availability: withText(deriveAvailability(reports)) };
+    const reported = observed.map(({ name, service, state, now }) => ({
+      name,
+      service,
+      state,
+      pulse: now?.pulse,
+    }));
+    const reports = { nginx: nginx?.state, processes: reported, clusters };
+    const frame = { ...picture, availability: this.availability.update(reports, this.results.value, nowMs) };
     // A page that connects later must not show old calls as new ones.
     hub.publish({ kind: 'frame', frame }, () => ({ kind: 'frame', frame: { ...frame, calls: [] } }));
     const ofProcesses = observed.flatMap(({ state, now }) =>

@@ -3,8 +3,10 @@ import { join } from 'node:path';
 
 import { Failure } from '#client/failure.js';
 import { waitFor } from '#client/wait-for.js';
+import type { Results } from '#contract/console/availability-results.js';
 import { closingFile, failedRequestsFile } from '#nginx/closing.js';
 import { renderFrontDoor, revisionHeader, type FrontDoor } from '#nginx/front-door.js';
+import { ResultsLog } from '#nginx/results-log.js';
 import type { UpstreamServer } from '#nginx/upstream.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import type { DataFolders } from '../state/data-folder.js';
@@ -40,6 +42,7 @@ const workersTimeoutMs = 12_000;
 export class LocalFrontDoor {
   private nginx: ProcessPlan | undefined;
   private watch: FrontDoorWatch | undefined;
+  private results: ResultsLog | undefined;
   private revision = 0;
   private formerWorkers: ProcessId[] = [];
   private readonly closing: ClosingConnections;
@@ -60,6 +63,7 @@ export class LocalFrontDoor {
     if (supervisor.has(nginx.name)) await (await this.test(nginx, planned))();
     else {
       this.nginx = nginx;
+      this.results ??= new ResultsLog(nginx.workingFolder);
       this.keepConnections(true);
       await supervisor.start([nginx]);
     }
@@ -106,12 +110,22 @@ export class LocalFrontDoor {
     return counts;
   }
 
+  /** The latest results of customers' requests. Undefined without nginx. */
+  readResults(): Results | undefined {
+    return this.results?.read();
+  }
+
   /** Resolves when no worker has a configuration from before the latest reload. */
   async awaitFormerWorkers(): Promise<void> {
     await waitFor(() => !this.formerWorkers.some(isAlive), { timeoutMs: workersTimeoutMs });
   }
 
   close(): void {
+    this.stopWatching();
+    this.results?.close();
+  }
+
+  private stopWatching(): void {
     this.watch?.close();
     this.watch = undefined;
   }
@@ -122,7 +136,7 @@ export class LocalFrontDoor {
 
   private async test(nginx: ProcessPlan, door: FrontDoor): Promise<() => Promise<void>> {
     const { supervisor, port } = this.parts;
-    this.close();
+    this.stopWatching();
     const control = nginxOf(nginx, () => supervisor.signal(nginx.name, 'SIGHUP'));
     const configuration = renderFrontDoor(door);
     const complaint = await control.test(configuration);

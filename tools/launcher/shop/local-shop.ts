@@ -322,7 +322,7 @@ export class LocalShop {
       onChange: () => this.recordTargets(parts),
     });
     const releaser = new Releaser(parts, this.evolver, () => this.recordTargets(parts));
-    this.actions = await serveActions(actions, adminToken, this.evolver, this.machines, releaser);
+    this.actions = await serveActions(actions, adminToken, this.evolver, this.machines, releaser, frontDoor);
     this.recordTargets(parts);
   }
 

@@ -7,6 +7,7 @@ import { quotaSuspensionSchema } from '#contract/machine-schemas.js';
 import { releaseRequestSchema } from '#contract/release.js';
 import type { Evolver } from '../evolve/evolver.js';
 import { newAdminServer } from '../servers/admin-server.js';
+import type { LocalFrontDoor } from '../servers/local-front-door.js';
 import type { LocalMachines } from '../faults/local-machines.js';
 import type { Releaser } from '../release/releaser.js';
 import type { ServerActions } from '../faults/server-actions.js';
@@ -24,6 +25,7 @@ export async function serveActions(
   evolver?: Evolver,
   machines?: LocalMachines,
   releaser?: Releaser,
+  frontDoor?: LocalFrontDoor,
 ): Promise<ServedActions> {
   const server = newAdminServer(adminToken, async (call, body) => {
     if (call === 'POST /evolve') return evolver?.begin(evolveRequestSchema.parse(body));
@@ -32,6 +34,7 @@ export async function serveActions(
     if (call === 'DELETE /old-databases')
       return evolver?.deleteOldDatabases(deleteOldRequestSchema.parse(body));
     if (call === 'POST /release') return releaser?.perform(releaseRequestSchema.parse(body));
+    if (call === 'GET /results') return frontDoor?.readResults() ?? null;
     if (call === 'GET /machines') return machines?.loads ?? null;
     if (call === 'POST /machines/suspension') {
       machines?.suspend(quotaSuspensionSchema.parse(body).forMs);

@@ -42,6 +42,7 @@ export function NodeButton({ node, place }: NodeButtonProps) {
     traffic.value,
     ({ from, to }) => to === name && (from === 'nginx' || from === visitors),
   );
+  const isCause = availability.value?.causes.some(({ parts }) => parts.some((one) => one.name === name));
   const role = leadingRoleOf(node);
   const isNew =
     role !== undefined && node.waitsFor === undefined && takeovers.value.some((one) => one.name === name);
@@ -63,7 +64,7 @@ export function NodeButton({ node, place }: NodeButtonProps) {
       class={`node ${markOfState[state]}${isActive ? ' active' : ''}${place?.isRow ? ' row' : ''}`}
       aria-pressed={isSelected || group?.others.includes(name) === true}
       data-node={name}
-      data-cause={availability.value?.causes.some(({ parts }) => parts.includes(name)) ? '' : undefined}
+      data-cause={isCause ? '' : undefined}
       data-side={side}
       data-state={state}
       data-lease={state === 'responding' ? lease : undefined}

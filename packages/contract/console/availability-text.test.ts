@@ -142,13 +142,14 @@ const atOrder = (counts) => ({ pulses: { 'order-1': { results: { orders: [tally(
 
 describe('with traffic, the results decide', () =>
   check([
-    [
-      orders(tally({ rejected: 20 })),
-      'No order is confirmed: nginx rejects requests, because too many arrive.',
-    ],
+    [orders(tally({ rejected: 20 })), 'No order is confirmed: nginx rejects requests to shed load.'],
     [atOrder({ rejected: 20, served: 80 }), 'Some orders may fail: order rejects requests'],
     [atOrder({ slow: 9 }), 'Orders are slow: most responses of order are late. Pages and log-ins work. Look'],
     [atOrder({ failed: 9 }), 'requests fail at order. Pages and log-ins work. Read the logs of order.'],
+    [
+      { atNginx: { logIns: [tally({ rejected: 20 })], pages: [tally({ slow: 9 })] }, silent: ['redis'] },
+      'to shed load. Pages are slow: most responses of nginx are late. Orders work, although redis does not',
+    ],
     [orders(tally({ failed: 3 })), 'Orders, pages and log-ins work.'],
     [orders(tally({ failed: 5, served: 500 })), 'Orders, pages and log-ins work.'],
     [orders(tally({ failed: 20 }, 6_000)), 'Orders, pages and log-ins work.'],

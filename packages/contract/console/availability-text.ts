@@ -1,6 +1,5 @@
 import { activities, type Activity } from './availability-results.js';
 import {
-  abilities,
   type Ability,
   type Availability,
   type Cause,
@@ -27,6 +26,13 @@ interface AvailabilityWords {
   readonly and: (items: readonly string[]) => string;
 }
 
+/** A sentence about the activities that share a state, before its reasons are added. */
+interface Claim {
+  readonly text: string;
+  readonly told: readonly Activity[];
+  readonly explain: AvailabilityWords['because'];
+}
+
 const english: AvailabilityWords = {
   activities: { orders: 'orders', pages: 'pages', logIns: 'log-ins' },
   abilities: {
@@ -42,8 +48,7 @@ const english: AvailabilityWords = {
   reasons: {
     down: (who, isPlural) => `${who} ${isPlural ? 'are' : 'is'} down`,
     silent: (who, isPlural) => `${who} ${isPlural ? 'do' : 'does'} not respond`,
-    rejecting: (who, isPlural) =>
-      `${who} ${isPlural ? 'reject' : 'rejects'} requests, because too many arrive`,
+    rejecting: (who, isPlural) => `${who} ${isPlural ? 'reject' : 'rejects'} requests to shed load`,
     slow: (who) => `most responses of ${who} are late`,
     failing: (who) => `requests fail at ${who}`,
     'no-primary': (who, isPlural) => `${who} ${isPlural ? 'have' : 'has'} no primary`,
@@ -82,7 +87,7 @@ const chinese: AvailabilityWords = {
   reasons: {
     down: (who) => `${who}已宕机`,
     silent: (who) => `${who}没有响应`,
-    rejecting: (who) => `请求过多，${who}正在拒绝请求`,
+    rejecting: (who) => `${who}正在拒绝请求以减轻负载`,
     slow: (who) => `${who}的大多数响应耗时过长`,
     failing: (who) => `${who}上有请求失败`,
     'no-primary': (who) => `${who}没有可用的主库`,
@@ -115,31 +120,48 @@ export function withText(availability: Availability): ToldAvailability {
 /** Says what customers can do now, why not more, and what an operator can do. The worst news comes first. */
 export function describeAvailability(availability: Availability, language: 'en' | 'zh'): string {
   const words = language === 'zh' ? chinese : english;
-  const { causes, slow, stopped } = availability;
-  const tell = (state: Ability | 'slow'): string[] => {
-    const told = activities.filter((one) => state === (slow.includes(one) ? 'slow' : availability[one]));
+  const { causes, stopped } = availability;
+  const stateOf = (activity: Activity): Ability | 'slow' =>
+    causes.some((one) => one.code === 'slow' && one.activity === activity) ? 'slow' : availability[activity];
+  const claim = (state: Ability | 'slow'): Claim[] => {
+    const told = activities.filter((activity) => stateOf(activity) === state);
     if (told.length === 0) return [];
-    if (state === 'no' && told.join() === 'orders') return [words.noOrders];
-    return [words.abilities[state](words.and(told.map((activity) => words.activities[activity])))];
+    const what = words.and(told.map((activity) => words.activities[activity]));
+    const text = state === 'no' && told.join() === 'orders' ? words.noOrders : words.abilities[state](what);
+    return [{ text, told, explain: state === 'yes' ? words.although : words.because }];
   };
-  const limits = [
-    ...abilities.filter((ability) => ability !== 'yes').flatMap(tell),
-    ...(stopped.length === 0 ? [] : [words.stopped(words.and(stopped))]),
-    ...tell('slow'),
+  const ofStopped = { text: words.stopped(words.and(stopped)), told: [], explain: words.because };
+  const claims: Claim[] = [
+    ...(['no', 'partly', 'unknown', 'slow'] as const).flatMap(claim),
+    ...(stopped.length === 0 ? [] : [ofStopped]),
+    ...claim('yes'),
   ];
-  const [first = '', ...others] = [...limits, ...tell('yes')];
-  const nameOf = ({ subject }: Cause): string =>
-    typeof subject === 'string' ? subject : words.database(subject.cluster);
-  const reasons = Array.from(
+  const claimOf = ({ activity }: Cause): Claim | undefined =>
+    claims.find(({ told }) => (activity === undefined ? told.length === 0 : told.includes(activity))) ??
+    claims.at(-1);
+  const isSame = (one: Cause, other: Cause): boolean =>
+    one.code === other.code && nameOf(one, words) === nameOf(other, words);
+  let untold = causes;
+  const sentences = claims.map((one) => {
+    const own = untold.filter((cause) => claimOf(cause) === one);
+    untold = untold.filter((cause) => !own.some((told) => isSame(told, cause)));
+    return own.length === 0 ? one.text : one.explain(one.text, listReasons(own, words));
+  });
+  return words.sentences([...sentences, ...advise(causes, words)]);
+}
+
+function nameOf({ subject }: Cause, words: AvailabilityWords): string {
+  return typeof subject === 'string' ? subject : words.database(subject.cluster);
+}
+
+function listReasons(causes: readonly Cause[], words: AvailabilityWords): string[] {
+  return Array.from(
     Map.groupBy(causes, ({ code }) => code),
     ([code, same]) => {
-      const names = [...new Set(same.map(nameOf))];
+      const names = [...new Set(same.map((cause) => nameOf(cause, words)))];
       return words.reasons[code](words.and(names), names.length > 1);
     },
   );
-  const explain = limits.length === 0 ? words.although : words.because;
-  const statement = reasons.length === 0 ? first : explain(first, reasons);
-  return words.sentences([statement, ...others, ...advise(causes, words)]);
 }
 
 function advise(causes: readonly Cause[], { advice, and }: AvailabilityWords): string[] {

@@ -40,11 +40,11 @@ export interface Cause {
   readonly subject: string | { readonly cluster: string };
   /** Topology marks them. The advice follows from their states. */
   readonly parts: readonly Part[];
+  /** The activity whose state it explains. A cause of several activities is listed for each. */
+  readonly activity?: Activity;
 }
 
 export interface Availability extends Readonly<Record<Activity, Ability>> {
-  /** The activities whose requests succeed, but mostly late. */
-  readonly slow: readonly Activity[];
   /** The added services that cannot work, although no activity needs them. */
   readonly stopped: readonly string[];
   /** Empty while each part of the shop responds, and customers are served in time. */
@@ -103,18 +103,19 @@ export function deriveAvailability(
       locate(code, processes, ({ pulse }) => countOf(pulse?.results?.[activity] ?? [], result) > 0),
     );
   const verdicts = { orders: judge('orders'), pages: judge('pages'), logIns: judge('logIns') };
-  const isExplained = activities.some((activity) => expected[activity].ability !== 'yes');
-  const causes = [
-    ...activities.flatMap((activity) => verdicts[activity].causes),
-    ...(isExplained && expected.stopped.length === 0 ? [] : expected.survived),
-  ];
+  // While a missing part limits customers, lesser news would only distract.
+  const hasOutage = activities.some((activity) => expected[activity].ability !== 'yes');
+  const limiting = activities.flatMap((activity) =>
+    verdicts[activity].causes.flatMap((cause) =>
+      hasOutage && cause.code === 'slow' ? [] : { ...cause, activity },
+    ),
+  );
   return {
     orders: verdicts.orders.ability,
     pages: verdicts.pages.ability,
     logIns: verdicts.logIns.ability,
-    slow: activities.filter((activity) => verdicts[activity].causes.some(({ code }) => code === 'slow')),
     stopped: expected.stopped,
-    causes: [...new Map(causes.map((cause) => [JSON.stringify(cause), cause])).values()],
+    causes: [...limiting, ...(hasOutage && expected.stopped.length === 0 ? [] : expected.survived)],
   };
 }
 

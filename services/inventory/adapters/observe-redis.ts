@@ -29,6 +29,8 @@ export function observeRedis(config: RedisConfig, traffic: Traffic): void {
     } catch {
       absence = performance.now() - beganAtMs < silentAfterMs ? 'down' : 'silent';
       redis?.disconnect();
+      // It stays `ready` until the server confirms the close, and would fail the next ping at once.
+      redis = undefined;
     }
     clearTimeout(silence);
     isAsking = false;

@@ -97,11 +97,12 @@ function tellCustomers(availability: Availability): string {
 
 function customersAsJson(availability: Availability): object {
   const { orders, pages, logIns, causes, text } = withText(availability);
+  const listed = causes.map(({ code, parts }) => ({ code, parts: parts.map(({ name }) => name) }));
   return {
     orders,
     pages,
     logIns,
-    causes: causes.map(({ code, parts }) => ({ code, parts: parts.map(({ name }) => name) })),
+    causes: [...new Map(listed.map((cause) => [JSON.stringify(cause), cause])).values()],
     text,
   };
 }

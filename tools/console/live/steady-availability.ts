@@ -14,7 +14,7 @@ const maxUntrueMs = 4_000;
 /** Requests that have met an outage still end during this time after it. */
 const settleMs = 2_000;
 
-const working = withText({ orders: 'yes', pages: 'yes', logIns: 'yes', slow: [], stopped: [], causes: [] });
+const working = withText({ orders: 'yes', pages: 'yes', logIns: 'yes', stopped: [], causes: [] });
 
 /** The statement of the console. It omits the passing states of a failover, which nobody could read. */
 export class SteadyAvailability {

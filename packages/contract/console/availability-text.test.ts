@@ -70,7 +70,7 @@ const stage8 = {
 };
 const stage3 = { names: both('monolith'), servers: ['postgres'], nginx: undefined };
 
-describe('without traffic, the declared dependencies decide', () =>
+describe('without traffic, the declared dependencies decide', () => {
   check([
     [{}, 'Orders, pages and log-ins work.'],
     [
@@ -134,13 +134,14 @@ describe('without traffic, the declared dependencies decide', () =>
     [{ ...stage3, down: ['monolith-1'] }, 'Some orders, pages and log-ins may fail: monolith-1 is down.'],
     [{ ...stage3, down: both('monolith') }, 'Orders, pages and log-ins fail: monolith is down.'],
     [{ names: [] }, 'It is unknown whether orders, pages and log-ins work'],
-  ]));
+  ]);
+});
 
 const tally = (counts, agoMs = 100) => ({ agoMs, served: 0, slow: 0, rejected: 0, failed: 0, ...counts });
 const orders = (...tallies) => ({ atNginx: { orders: tallies } });
 const atOrder = (counts) => ({ pulses: { 'order-1': { results: { orders: [tally(counts)] } } } });
 
-describe('with traffic, the results decide', () =>
+describe('with traffic, the results decide', () => {
   check([
     [orders(tally({ rejected: 20 })), 'No order is confirmed: nginx rejects requests to shed load.'],
     [atOrder({ rejected: 20, served: 80 }), 'Some orders may fail: order rejects requests'],
@@ -164,7 +165,8 @@ describe('with traffic, the results decide', () =>
     ],
     [{ ...orders(tally({ served: 20 })), silent: both('order') }, 'log-ins work, although order does not'],
     [{ ...orders(tally({ served: 20 })), ...stage8, down: [shards[0]] }, 'Some orders may fail'],
-  ]));
+  ]);
+});
 
 test.each([
   ['orders', 201, undefined, 20, 'served'],

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '#client/database-client.js';
 import type { FaultList } from '#client/faults-client.js';
+import type { LauncherClient } from '#client/launcher-client.js';
 import type { Results } from '#contract/console/availability-results.js';
 import type {
   ActiveFault,
@@ -55,9 +56,8 @@ interface ObserverParts {
   readonly pauses: OrderedPauses;
   /** Those that the launcher makes. */
   readonly listDisturbances: () => Promise<readonly ListedDisturbance[]>;
-  readonly readMachines: () => Promise<MachineLoads | undefined>;
-  /** Undefined unless the launcher runs nginx. */
-  readonly readResults: () => Promise<Results | undefined>;
+  /** A launcher knows the load of its machines, and the results at its nginx. */
+  readonly launcherClient: () => LauncherClient | undefined;
   /** Returns the outcomes of the simulated visitors since the previous call. */
   readonly takeVisits: () => Counts;
   readonly where: Surroundings;
@@ -97,8 +97,8 @@ export class ShopObserver {
     this.clusters = new RepeatedRead(async () => this.processes?.readClusters(), clusterEveryMs);
     this.faults = new RepeatedRead(() => control.faults.list(), faultsEveryMs);
     this.disturbances = new RepeatedRead(parts.listDisturbances, 0);
-    this.machines = new RepeatedRead(parts.readMachines, machinesEveryMs);
-    this.results = new RepeatedRead(parts.readResults, 0);
+    this.machines = new RepeatedRead(async () => parts.launcherClient()?.machineLoads(), machinesEveryMs);
+    this.results = new RepeatedRead(async () => parts.launcherClient()?.results(), 0);
   }
 
   /** An unexpected error ends the console, which then starts again. Without frames it would be useless. */

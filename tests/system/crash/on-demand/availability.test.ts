@@ -63,7 +63,9 @@ function itSays(used, cases) {
     await truth.keepDown(names);
     try {
       await truth.says(new RegExp(`^${RegExp.escape(text)}`));
-      await truth.explained();
+      expect((await truth.explained()).causes.flatMap(({ parts }) => parts)).toEqual(
+        expect.arrayContaining(names),
+      );
     } finally {
       await truth.heal();
     }

@@ -64,7 +64,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
     plans,
     pauses,
     listDisturbances: () => actions.listDisturbances(),
-    readMachines: async () => launcherClient()?.machineLoads(),
+    launcherClient,
     takeVisits: () => sales.takeOutcomes(),
     where: config.where,
     can: () => capabilitiesOf(commandLine, parent, launcher),

@@ -28,3 +28,6 @@ export const neededServices: readonly ServiceName[] = ['account', 'inventory', '
 
 /** During an overload, the reads of all services leave CPU time to this service. */
 export const firstServedService: ServiceName = 'order';
+
+/** The context in which each service of the monolith keeps its data. */
+export const contextOfService = { order: 'orders', inventory: 'inventory', account: 'account' } as const;

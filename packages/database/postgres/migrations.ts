@@ -61,7 +61,8 @@ export async function migrate(
       log: () => undefined,
     }).catch((error: unknown) => {
       // The error keeps its SQLSTATE, by which the caller decides on a retry.
-      if (error instanceof Error && current !== '') error.message = `${current}: ${error.message}`;
+      if (error instanceof Error && 'severity' in error && current !== '')
+        error.message = `${current}: ${error.message}`;
       throw error;
     });
     if (applied.length > 0)
@@ -80,10 +81,10 @@ const maxMigrationBytes = 256 * 2 ** 20;
 
 /** Does what node-pg-migrate does for an SQL file, but reads it as editors save it, for example with a byte order mark. */
 function load(file: string, onBegin: () => void): Migration {
-  const text = readTextFile(file, maxMigrationBytes);
-  const start = Math.max(0, text.search(/^\s*--[\s-]*up\s+migration/im));
-  const [upSql = ''] = text.slice(start).split(/^\s*--[\s-]*down\s+migration/im);
   const up: Migration['actions']['up'] = (builder) => {
+    const text = readTextFile(file, maxMigrationBytes);
+    const start = Math.max(0, text.search(/^\s*--[\s-]*up\s+migration/im));
+    const [upSql = ''] = text.slice(start).split(/^\s*--[\s-]*down\s+migration/im);
     onBegin();
     builder.sql(upSql);
   };

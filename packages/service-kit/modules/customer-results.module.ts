@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { sharedCluster } from '#contract/database/cluster-names.js';
+import { contextOfService } from '#contract/service-names.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { InstanceConfig } from '../config/instance-config.js';
 import { Metrics } from '../metrics/metrics.js';
@@ -16,8 +17,7 @@ export class CustomerResultsModule {
     databases: ContextDatabases,
   ) {
     countResults(httpAdapter.getInstance(), traffic);
-    const contexts = { order: 'orders', inventory: 'inventory', account: 'account' } as const;
-    const clusters = Object.entries(contexts)
+    const clusters = Object.entries(contextOfService)
       .filter(([service]) => contains.includes(service))
       .map(([service, context]): [string, string[]] => [
         service,

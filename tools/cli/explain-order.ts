@@ -2,8 +2,10 @@ import { Failure } from '#client/failure.js';
 import { printJson } from './options.js';
 import type { CustomerSession, NewOrder, NewTransfer, PlacedOrder } from '#client/customer-session.js';
 import { describeIdleFaults, describeTracedOrder } from '#labs/shared/traced-order/describe-traced-order.js';
-import { describeOrder, summarizeInvariants } from '#rendering/describe-verdict.js';
+import { describeOrder, summarizeInvariantsOf } from '#rendering/describe-verdict.js';
 import type { WrittenFault } from '#labs/shared/traced-order/fault-syntax.js';
+import { summarizeEffects } from '#protocols/trace/effect-words.js';
+import { effectsOf } from '#protocols/trace/effects.js';
 import { holdsOf } from '#protocols/trace/measure.js';
 import { traceOrder } from '#labs/shared/traced-order/trace-order.js';
 import { withCleanup } from '#shop-access/cleanup.js';
@@ -40,11 +42,13 @@ export async function explainOrder(
     throw new Failure(`No ${noun} was recorded, so there are no events to draw: ${describeOrder(order)}`);
   }
   const errors = await readErrorsOf(parts.control, transaction);
+  const effects = transaction && effectsOf(transaction, noun === 'order');
   if (json) {
     const { events = [], log = [] } = transaction ?? {};
     printJson({
       [noun]: order,
       ...(explain && { events, log, holds: holdsOf(events) }),
+      effects: effects?.branches ?? [],
       idleFaults,
       verdict,
       failingBranches: errors.branches,
@@ -54,8 +58,9 @@ export async function explainOrder(
   } else {
     const lines = [
       describeOrder(order),
+      ...(effects === undefined ? [] : summarizeEffects(effects)),
       ...describeIdleFaults(idleFaults, noun),
-      ...summarizeInvariants(verdict, errors.lines.length > 0),
+      ...summarizeInvariantsOf(order.id, verdict, errors.lines.length > 0),
     ];
     process.stdout.write(`${lines.join('\n')}\n`);
   }

@@ -4,6 +4,7 @@ import type { Verdict } from '#client/control-client.js';
 import type { PlacedOrder } from '#client/customer-session.js';
 import type { Hold } from '#protocols/trace/measure.js';
 import { formatMoney } from './money.js';
+import { namesOrder } from './names-order.js';
 import { sumsOfMoney } from './warning-text.js';
 
 /** A line for each invariant, and a summary. */
@@ -45,6 +46,28 @@ export function summarizeInvariants({ ok, laws }: Verdict, hasFailingHandler = f
     .map((invariant) => `✗ ${invariant.name}: ${describeViolation(invariant)}`);
 }
 
+/** Like `summarizeInvariants`, but beside one transaction. It only counts the invariants that name other transactions. */
+export function summarizeInvariantsOf(
+  gid: string | undefined,
+  { ok, laws }: Verdict,
+  hasFailingHandler = false,
+): string[] {
+  const ofOthers = laws.filter(
+    (invariant) =>
+      !invariant.ok &&
+      invariant.gids !== undefined &&
+      // The list of transactions has a limit.
+      invariant.gids.length >= (invariant.orders ?? 0) &&
+      (gid === undefined || !namesOrder(invariant, gid)),
+  );
+  const own = laws.filter((invariant) => !ofOthers.includes(invariant));
+  const count = ofOthers.length === 1 ? '1 invariant' : `${ofOthers.length} invariants`;
+  return [
+    ...summarizeInvariants({ ok, laws: own }, hasFailingHandler),
+    ...(ofOthers.length > 0 ? [`! other transactions break ${count}; the command verify names them`] : []),
+  ];
+}
+
 /** The conclusion about money and stock after a lab. */
 export function describeInvariants({ laws }: Pick<Verdict, 'laws'>): string {
   if (laws.length === 0) return 'The invariants could not be checked: the shop does not respond.';
@@ -63,10 +86,11 @@ function describeViolation({ expected, actual, orders }: Verdict['laws'][number]
 /** The outcome of the order, and the time until its client knew it. */
 export function describeOrder({ outcome, id, code, detail, latencyMs, pendingAfterMs }: PlacedOrder): string {
   const reason = code === undefined ? '' : ` (${detail === undefined ? code : `${code}, ${detail}`})`;
-  const waited = `the client waited ${whole(latencyMs)} ms`;
-  const pending =
-    pendingAfterMs === undefined ? '' : `, with the response PENDING after ${whole(pendingAfterMs)} ms`;
-  return `${outcome}${reason}  ${id ?? ''}  ${waited}${pending}`;
+  const time =
+    pendingAfterMs === undefined
+      ? `the client waited ${whole(latencyMs)} ms`
+      : `after ${whole(latencyMs)} ms, with the response PENDING after ${whole(pendingAfterMs)} ms`;
+  return `${outcome}${reason}  ${id ?? ''}  ${time}`;
 }
 
 export function describeHolds(holds: readonly Hold[]): string {

@@ -11,6 +11,8 @@ import { noTransactionNamed } from '../reports/advise-repair.js';
 import { describeFailingBranches, readErrorsOf } from '../reports/failing-branches.js';
 import { describeHolds, describeMissing } from '#rendering/describe-verdict.js';
 import { hasColour } from '../status-line.js';
+import { summarizeEffects } from '#protocols/trace/effect-words.js';
+import { effectsOf } from '#protocols/trace/effects.js';
 import { holdsOf } from '#protocols/trace/measure.js';
 import { withState } from '../suggested-state.js';
 
@@ -50,12 +52,15 @@ async function show(gid: string, options: ShopOptions): Promise<void> {
   const { control } = await findShop(options);
   const transaction = withProtocol(await control.transaction(gid));
   const errors = await readErrorsOf(control, transaction);
-  if (options.json) return printJson({ ...transaction, failingBranches: errors.branches });
+  const effects = effectsOf(transaction);
+  if (options.json)
+    return printJson({ ...transaction, effects: effects.branches, failingBranches: errors.branches });
   const { protocol = 'unknown protocol', outcome = 'open', events, log, missing } = transaction;
   const lines = [
     `${protocol}  ${gid}  ${outcome}`,
     '',
     drawDiagram(events, { colour: hasColour() }),
+    ...summarizeEffects(effects),
     describeHolds(holdsOf(events)),
     ...describeMissing(missing),
     ...(withoutLog.has(protocol)

@@ -33,6 +33,26 @@ it('draws an order under faults, and names the faults that had no effect', () =>
   expect(text).toMatch(/✓ all 1 invariants hold/);
 });
 
+it('says what each branch has done, and shows a broken invariant only beside its orders', () => {
+  const { events } = new Story()
+    .did('inventory-1', 0, 'applied')
+    .did('account-1', 1, 'refused insufficient-funds');
+  const laws = [{ name: 'no lost stock', ok: false, expected: '0', actual: '1', gids: ['guilty'] }];
+  const describe = (id) =>
+    describeTracedOrder(
+      {
+        order: { outcome: 'REJECTED', id, latencyMs: 1 },
+        transaction: { gid: id, events, log: [], missing: [] },
+        verdict: { ok: false, laws },
+        idleFaults: [],
+      },
+      false,
+    );
+  expect(describe('guilty')).toMatch(/Stock: taken, Money: untouched\n[^]*✗ no lost stock/);
+  expect(describe('healthy')).not.toContain('no lost stock');
+  expect(describe('healthy')).toContain('other transactions break 1 invariant');
+});
+
 it('suggests the repair of diverged branches for the state folder of the shop', () => {
   const { events } = new Story().addEvent('coordinator-1', { kind: 'diverged', branches: [0], detail: '' });
   const traced = {

@@ -1,6 +1,8 @@
 import type { TracedOrder } from './trace-order.js';
 import { timeoutOf, withCustomer } from '#protocols/trace/customer.js';
 import { describeTimeout } from '#protocols/trace/diagram/describe-timeout.js';
+import { summarizeEffects } from '#protocols/trace/effect-words.js';
+import { effectsOf } from '#protocols/trace/effects.js';
 import { failingServices } from '#protocols/trace/failing-services.js';
 import { holdsOf } from '#protocols/trace/measure.js';
 import { drawDiagram } from '#protocols/trace/diagram/diagram.js';
@@ -9,12 +11,12 @@ import {
   describeHolds,
   describeMissing,
   describeOrder,
-  summarizeInvariants,
+  summarizeInvariantsOf,
   whole,
 } from '#rendering/describe-verdict.js';
 import { addStateToCommands } from '#input/state-in-commands.js';
 
-/** The diagram, the outcome, the time in doubt, and the invariants. */
+/** The diagram, the outcome, the effect of each branch, the time in doubt, and the invariants. */
 export function describeTracedOrder(
   { order, transaction, verdict, calls, idleFaults }: TracedOrder,
   colour: boolean,
@@ -28,11 +30,12 @@ export function describeTracedOrder(
     drawDiagram(drawn, { colour }),
     ...(timeout ? [...describeTimeout(timeout, (ms) => `${whole(ms)} ms`, noun), ''] : []),
     describeOrder(order),
+    ...summarizeEffects(effectsOf(transaction ?? { events }, noun === 'order')),
     ...describeIdleFaults(idleFaults, noun),
     describeHolds(holdsOf(events)),
     ...describeDivergence(order.id, events).map((hint) => addStateToCommands(hint, stateArgument)),
     ...describeMissing(transaction?.missing ?? []),
-    ...summarizeInvariants(verdict, failingServices(events).length > 0),
+    ...summarizeInvariantsOf(order.id, verdict, failingServices(events).length > 0),
   ];
   return `${lines.join('\n')}\n`;
 }

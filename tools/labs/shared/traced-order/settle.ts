@@ -33,7 +33,7 @@ export async function settledTransaction(
   let told: Unrest['code'] | undefined;
   for (;;) {
     const transaction = await control.transaction(gid);
-    const reason = unrest(transaction.events, pauseMs, Date.now() * 1000);
+    const reason = unrest(transaction.events, pauseMs, Date.now() * 1000, transaction.missing);
     quiet = transaction.events.length === count ? quiet + 1 : 0;
     count = transaction.events.length;
     if (performance.now() >= deadline || (reason === undefined && quiet >= quietLooks)) return transaction;

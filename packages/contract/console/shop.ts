@@ -37,5 +37,7 @@ export interface Invariants {
     readonly ok: boolean;
     readonly expected: string;
     readonly actual: string;
+    /** The transactions that violate it. Absent if it holds, or is about sums. */
+    readonly gids?: readonly string[] | undefined;
   }>;
 }

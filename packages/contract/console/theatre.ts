@@ -11,6 +11,8 @@ export interface PlacedOrder {
   readonly items: PlaceOrder['items'];
   readonly protocol?: PlaceOrder['protocol'];
   readonly cause?: PlaceOrder['cause'];
+  /** The processes that the cause `pause` has stopped. */
+  readonly paused?: readonly string[];
   /** True if the order has ended without reaching `cause`. */
   readonly isFaultIdle?: true;
   readonly outcome: Outcome;

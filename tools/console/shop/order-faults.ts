@@ -35,14 +35,15 @@ export class OrderFaults {
 
   constructor(private readonly parts: FaultParts) {}
 
-  /** Prepares the fault that the next order meets. */
-  async begin(cause: OrderCause, correlationId: string): Promise<void> {
+  /** Prepares the fault that the next order meets. @returns the processes that it has paused */
+  async begin(cause: OrderCause, correlationId: string): Promise<string[]> {
     const { shop, pause, keepDown } = this.parts;
     const { topology } = shop;
     if (topology === undefined) throw new ConsoleProblem('shop-unavailable');
     if (cause === 'pause') {
-      await Promise.all(instancesToPause(topology).map((name) => pause(name, pauseMs)));
-      return;
+      const paused = instancesToPause(topology);
+      await Promise.all(paused.map((name) => pause(name, pauseMs)));
+      return paused;
     }
     if (!shop.has('coordinator'))
       throw new ConsoleProblem('not-here', 'Only stage 10 has a coordinator with failpoints');
@@ -51,9 +52,10 @@ export class OrderFaults {
         (await shop.control.faults.add({ ...fault, ttlMs: faultTtlMs, times: 1, correlationId })).id,
     );
     this.added.set(correlationId, await Promise.all(ids));
-    if (cause !== 'coordinator-crash') return;
+    if (cause !== 'coordinator-crash') return [];
     const coordinators = topology.processes.filter(({ service }) => service === 'coordinator');
     await keepCrashedDown(coordinators, (name) => keepDown(name, downMs), faultTtlMs);
+    return [];
   }
 
   /**

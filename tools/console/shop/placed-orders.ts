@@ -20,7 +20,11 @@ export class PlacedOrders {
   constructor(private readonly nowMs: () => number = Date.now) {}
 
   /** Call this before each attempt. The first one starts the customer's wait. */
-  begin({ key, items, protocol, cause }: PlaceOrder, stage: number | undefined): void {
+  begin(
+    { key, items, protocol, cause }: PlaceOrder,
+    stage: number | undefined,
+    paused: readonly string[] = [],
+  ): void {
     if (this.orders.has(key)) return;
     const atMs = this.nowMs();
     this.orders.set(key, {
@@ -29,6 +33,7 @@ export class PlacedOrders {
       items: items.map(({ sku, quantity }) => ({ sku, quantity })),
       ...(protocol !== undefined && { protocol }),
       ...(cause !== undefined && { cause }),
+      ...(paused.length > 0 && { paused }),
     });
   }
 

@@ -56,8 +56,8 @@ export function serveShop(app: FastifyInstance, parts: ShopParts): void {
     const timeoutMs = order.cause === undefined ? traceTimeoutMs : faultTraceTimeoutMs;
     if (shop.has('coordinator'))
       await shop.control.trace(correlationId, traceTtlMs, { timeoutMs }).catch(() => undefined);
-    if (order.cause !== undefined) await orUnavailable(faults.begin(order.cause, correlationId));
-    placed.begin(order, shop.topology?.stage);
+    const paused = order.cause && (await orUnavailable(faults.begin(order.cause, correlationId)));
+    placed.begin(order, shop.topology?.stage, paused);
     const permission = session.role === 'operator' ? shop.permissionFor(order.protocol) : {};
     // Fails only without a login, so that no order was sent.
     const attempt = await orUnavailable(placeAttempt(customer, order, correlationId, permission));

@@ -1,15 +1,19 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { LRUCache } from 'lru-cache';
 import { describeError } from '#client/front-door-client.js';
 import { Failure } from '#client/failure.js';
 import type { RecordedOrder } from '#contract/console/theatre.js';
 import type { FailingBranch } from '#contract/control/failing-branches.js';
 import { distinctEvents } from '#protocols/trace/causal-order.js';
+import type { TransactionRecord } from '#protocols/trace/effects.js';
 import { ConsoleProblem } from '../http/console-problem.js';
 import type { RunningShop } from '../shop/running-shop.js';
 
 /** Pages poll an open order four times a second. The shop gets that many requests, whatever the number of pages. */
 const sharedForMs = 200;
 const maxCopies = 100;
+/** Longer than the control plane waits for a paused process. */
+const maxRecordWaitMs = 2_500;
 
 type Events = Omit<RecordedOrder, 'placed'>;
 
@@ -42,6 +46,13 @@ export class OrderEvents {
     } finally {
       this.forgetOldReads();
     }
+  }
+
+  /** Returns what is known of an order, which may be nothing. A shop that hangs must not keep an old state on a page. */
+  async readRecord(gid: string): Promise<TransactionRecord> {
+    const late = delay(maxRecordWaitMs, undefined, { ref: false });
+    const record = await Promise.race([this.read(gid).catch(() => undefined), late]);
+    return record ?? this.copies.get(gid) ?? { events: [] };
   }
 
   /** Returns the errors of the handlers that fail in an order. @throws ConsoleProblem */

@@ -12,6 +12,8 @@ import {
 } from '#contract/console/exported.js';
 import type { Attempt, PlaceOrder } from '#contract/console/shop.js';
 import type { RecordedOrder } from '#contract/console/theatre.js';
+import { tellEffects } from '#protocols/trace/effect-words.js';
+import { effectsOf } from '#protocols/trace/effects.js';
 import recorded from '../recorded/shop.json' with { type: 'json' };
 import recordedSplitBrain from '../recorded/split-brain.json' with { type: 'json' };
 import { parameter, path } from '../shell/address.js';
@@ -46,6 +48,8 @@ function read(address: string): unknown {
   if (experiment !== undefined) return evolution.runs.filter((run) => run.experiment === experiment);
   const order = orders.find(({ gid }) => address === `/api/orders/${gid}/events`);
   if (order !== undefined) return { ...order, isCopy: true };
+  const record = orders.find(({ gid }) => address === `/api/orders/${gid}/effects`);
+  if (record !== undefined) return tellEffects(effectsOf(record));
   return {
     '/api/stages/plans': plans,
     '/api/stages/recording': evolution,

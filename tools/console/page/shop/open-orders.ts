@@ -8,6 +8,8 @@ export interface OpenOrder {
   readonly isRetriedByHand: boolean;
   /** By `Date.now()`, because `performance.now()` begins anew with a reload. */
   readonly placedAtMs: number;
+  /** Absent until a response has named the order. */
+  readonly orderId?: string;
 }
 
 const storageKey = 'tristate-open-orders';
@@ -28,9 +30,17 @@ export function findOpenKey(purchase: Pick<PlaceOrder, 'items' | 'protocol' | 'c
 
 /** Call this before the first attempt. */
 export function keepOpenOrder(order: OpenOrder): void {
-  sessionStorage.setItem(storageKey, JSON.stringify([...readOpenOrders(), order]));
+  store([...readOpenOrders(), order]);
+}
+
+export function keepOrderId(key: string, orderId: string): void {
+  store(readOpenOrders().map((order) => (order.body.key === key ? { ...order, orderId } : order)));
 }
 
 export function forgetOpenOrder(key: string): void {
-  sessionStorage.setItem(storageKey, JSON.stringify(readOpenOrders().filter(({ body }) => body.key !== key)));
+  store(readOpenOrders().filter(({ body }) => body.key !== key));
+}
+
+function store(orders: readonly OpenOrder[]): void {
+  sessionStorage.setItem(storageKey, JSON.stringify(orders));
 }

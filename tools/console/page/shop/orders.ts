@@ -9,6 +9,7 @@ import {
   findOpenKey,
   forgetOpenOrder,
   keepOpenOrder,
+  keepOrderId,
   readOpenOrders,
   type OpenOrder,
 } from './open-orders.js';
@@ -118,6 +119,7 @@ function resumeOpenOrders(): void {
         startedAtMs: performance.now() - timeout.afterMs,
         outcome: 'timeout',
         attempts: 1,
+        orderId: open.orderId,
         timeout,
       }),
       open,
@@ -181,6 +183,7 @@ async function send(order: PageOrder, body: PlaceOrder): Promise<PageOrder> {
     attempt = { ended: 'no-response', afterMs: Math.round(performance.now() - order.startedAtMs) };
   }
   const outcome = outcomeOf(attempt, order.outcome);
+  if (attempt.orderId !== undefined && !isExported) keepOrderId(order.key, attempt.orderId);
   return update(order, {
     outcome,
     last: attempt,

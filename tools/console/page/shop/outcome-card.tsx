@@ -6,8 +6,9 @@ import { OutcomeMark } from '../parts/outcome-mark.js';
 import { duration, money, timeOfDay } from '../shell/language.js';
 import { Link } from '../shell/link.js';
 import { products } from './basket.js';
-import { describeFailure } from './describe-failure.js';
 import { exampleOf } from './examples.js';
+import { reasonOfFailure } from './failure-reason.js';
+import { OrderEffects } from './order-effects.js';
 import { counts, orders, type PageOrder } from './orders.js';
 import { singleClick } from './single-click.js';
 import { productName, texts } from './texts.js';
@@ -87,6 +88,11 @@ function Result({ order, isTimeout }: { readonly order: PageOrder; readonly isTi
         {isTimeout && isResolved ? t.found(outcome === 'success') : describe(order)}{' '}
         {isResolved && <b>{t.resolved(attempts)}</b>} {order.last?.isFaultIdle && <b>{t.faultIdle}</b>}
       </p>
+      {orderId !== undefined && recording === undefined && !(isTimeout && isResolved) && (
+        <div class="branches">
+          {isTimeout && t.unseen} <OrderEffects key={orderId} gid={orderId} />
+        </div>
+      )}
       <footer>
         {attempt?.status !== undefined && (
           <span class="status" title={attempt.code}>
@@ -100,13 +106,14 @@ function Result({ order, isTimeout }: { readonly order: PageOrder; readonly isTi
   );
 }
 
-function describe({ outcome, last, items, problem, retry, startedAtMs }: PageOrder): string {
+function describe(order: PageOrder): string {
+  const { outcome, last, items, retry, startedAtMs } = order;
   const t = texts();
   if (outcome === undefined) return t.waiting;
   if (outcome === 'timeout') return retry === undefined ? t.retrying : t.unknown;
   if (outcome === 'success') return t.confirmed(describeItems(items), money(last?.totalMinor ?? 0));
   // The reason of a failure may have ended since.
-  return `${timeOfDay(performance.timeOrigin + startedAtMs)} · ${describeFailure({ problem, last })}`;
+  return `${timeOfDay(performance.timeOrigin + startedAtMs)} · ${reasonOfFailure(order)}`;
 }
 
 function describeItems(items: PageOrder['items']): string {

@@ -23,6 +23,10 @@ const manyOrders = 20;
 const restMs = 300;
 /** Other customers buy too, and the cache can show a purchase late. */
 const refreshMs = 3_000;
+/** Of the orders that break an invariant. */
+const maxNamedOrders = 3;
+/** The end of an id is random, and its beginning is a time. */
+const shortIdLength = 6;
 const outcomes = ['success', 'failure', 'timeout'] as const;
 
 export function Screen() {
@@ -150,6 +154,13 @@ function Summary() {
     <section class="summary">
       <p class={result?.state === 'past' ? 'verdict muted' : 'verdict'} aria-live="polite">
         {isChecking ? t.checking : result?.text}
+        {result?.gids.slice(0, maxNamedOrders).map((gid) => (
+          <Link key={gid} to={`/orders/${gid}`}>
+            {' '}
+            {t.order(gid.slice(-shortIdLength))}
+          </Link>
+        ))}
+        {(result?.gids.length ?? 0) > maxNamedOrders && ' …'}
       </p>
       <button type="button" disabled={isChecking} onClick={run}>
         {t.check}

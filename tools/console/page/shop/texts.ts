@@ -16,8 +16,8 @@ export const texts = translations(
     failure: 'Failure',
     timeout: 'Timeout',
     explanations: {
-      success: 'The answer is yes: both money and stock have moved.',
-      failure: 'The answer is no: neither money nor stock has moved.',
+      success: 'The answer is yes: the shop has confirmed the order.',
+      failure: 'The answer is no: the shop has rejected the order.',
       timeout: 'No answer in time: the customer cannot tell whether the order was paid.',
     },
     examples: {
@@ -35,10 +35,11 @@ export const texts = translations(
       recorded: 'A timeout needs a fault, and only operators may inject faults. Visitors see a recording.',
     },
     waiting: 'Waiting for the response …',
-    confirmed: (what: string, total: string) => `Order confirmed: ${what}. ${total} paid.`,
+    confirmed: (what: string, total: string) => `Order confirmed: ${what}, for ${total}.`,
     unknown: 'Outcome unknown: paid or not?',
     retrying: 'Outcome unknown: paid or not? The page retries with the same key.',
-    found: (isPaid: boolean) => `The retry found the order ${isPaid ? 'paid' : 'rejected'}.`,
+    found: (isConfirmed: boolean) => `The retry found the order ${isConfirmed ? 'confirmed' : 'rejected'}.`,
+    unseen: 'Unseen by the customer:',
     faultIdle: 'The chosen fault never acted.',
     recorded: 'Recorded',
     retry: 'Retry with the same key',
@@ -58,6 +59,7 @@ export const texts = translations(
     outcomes: 'Orders of this page with this outcome',
     check: 'Check money and stock',
     checking: 'Checking …',
+    order: (id: string) => `▸ order ${id}`,
   },
   {
     heading: '每一次远程调用都有三种结果',
@@ -71,8 +73,8 @@ export const texts = translations(
     failure: '失败',
     timeout: '超时',
     explanations: {
-      success: '得到肯定的答复：钱和库存都已变动。',
-      failure: '得到否定的答复：钱和库存都没有变动。',
+      success: '得到肯定的答复：商店确认了订单。',
+      failure: '得到否定的答复：商店拒绝了订单。',
       timeout: '没有按时得到答复：不知道是否已付款。',
     },
     examples: {
@@ -90,10 +92,11 @@ export const texts = translations(
       recorded: '超时需要故障，而只有操作员可以注入故障。访客看到的是录像。',
     },
     waiting: '正在等待响应……',
-    confirmed: (what: string, total: string) => `订单已确认：${what}，已支付 ${total}。`,
+    confirmed: (what: string, total: string) => `订单已确认：${what}，共 ${total}。`,
     unknown: '结果未知：付款了吗？',
     retrying: '结果未知：付款了吗？页面用同一个幂等键重试。',
-    found: (isPaid: boolean) => `重试后得知：订单${isPaid ? '已支付' : '被拒绝'}。`,
+    found: (isConfirmed: boolean) => `重试后得知：订单${isConfirmed ? '已确认' : '被拒绝'}。`,
+    unseen: '顾客看不到的情况：',
     faultIdle: '所选的故障没有生效。',
     recorded: '录像',
     retry: '用同一个幂等键重试',
@@ -113,6 +116,7 @@ export const texts = translations(
     outcomes: '本页中得到此结果的订单数',
     check: '核对钱和库存',
     checking: '正在核对……',
+    order: (id: string) => `▸ 订单 ${id}`,
   },
 );
 

@@ -47,7 +47,7 @@ async function follow(gid: string, signal: AbortSignal, show: (state: OrderState
     const version = `${order.events.length} ${order.outcome} ${order.placed?.outcome} ${order.placed?.isFaultIdle}`;
     const isNew = version !== known?.version;
     if (known === undefined || isNew) known = { version, sinceMs: performance.now() };
-    const isSettled = unrest(order.events, pauseMs, Date.now() * 1000) === undefined;
+    const isSettled = unrest(order.events, pauseMs, Date.now() * 1000, order.missing) === undefined;
     const quietMs = performance.now() - known.sinceMs;
     const isOpen = !order.isRecorded && quietMs < (isSettled ? settledQuietMs : openQuietMs);
     if (isNew || !isOpen) show({ kind: 'shown', order, isOpen });

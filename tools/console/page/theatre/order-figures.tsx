@@ -5,6 +5,7 @@ import { unrest, type Unrest } from '#protocols/trace/unrest.js';
 import { OutcomeMark } from '../parts/outcome-mark.js';
 import { useInvariantCheck } from '../shell/invariants.js';
 import { duration, language } from '../shell/language.js';
+import { OrderEffects } from '../shop/order-effects.js';
 import { pauseMs } from './follow-order.js';
 import { figuresOf } from './figures.js';
 import { describeFault } from './order-fault.js';
@@ -32,10 +33,17 @@ export function OrderFigures({ order, isBeside, showsFault }: OrderFiguresProps)
       <li>
         <OutcomeMark outcome={outcome} /> <b>{t.result(protocols()[protocol] ?? protocol, words[outcome])}</b>
       </li>
+      {order.missing !== undefined && (
+        <li>
+          <OrderEffects key={order.gid} gid={order.gid} />
+        </li>
+      )}
       {showsFault && order.placed && <li class="fault">{describeFault(order.placed, order.events)}</li>}
       {order.isRecorded && <li>{t.recorded(dateOf(order))}</li>}
-      {/* The summary of a timeout has both times. */}
-      {timeoutOf(order.events) && !isBeside ? undefined : order.waitedMs !== undefined ? (
+      {/* The summary of a timeout says how long the customer waited for the first response. */}
+      {timeoutOf(order.events) ? (
+        isBeside && order.waitedMs !== undefined && <li>{t.known(duration(order.waitedMs))}</li>
+      ) : order.waitedMs !== undefined ? (
         <li>{t.waited(duration(order.waitedMs))}</li>
       ) : (
         outcomeAfterMs !== undefined && <li>{t.known(duration(outcomeAfterMs))}</li>
@@ -56,7 +64,7 @@ export function dateOf({ events }: ShownOrder): string {
 /** The next event that the page waits for. */
 export function OpenOrder({ orders }: { readonly orders: readonly ShownOrder[] }) {
   const t = texts();
-  const waits = orders.map(({ events }) => unrest(events, pauseMs, Date.now() * 1_000));
+  const waits = orders.map(({ events, missing }) => unrest(events, pauseMs, Date.now() * 1_000, missing));
   const wait = waits.find((one) => one !== undefined);
   return <span class="verdict live">{wait === undefined ? t.live : describeWait(wait)}</span>;
 }
@@ -75,16 +83,19 @@ function describeWait(wait: Unrest): string {
   }
 }
 
-/** Checked once for each settled order: money and stock add up, or a fault has broken them. */
-export function Verdict({ gid }: { readonly gid: string }) {
+/** Checked once for each settled order: money and stock add up, or one of these orders breaks an invariant. */
+export function Verdict({ orders }: { readonly orders: readonly ShownOrder[] }) {
   const t = texts();
-  const { run, result } = useInvariantCheck(gid);
-  useEffect(run, [gid]);
+  const gids = orders.map(({ gid }) => gid);
+  const { run, result } = useInvariantCheck(gids.join(), gids);
+  useEffect(run, [gids.join()]);
   if (result?.state === 'hold') return <span class="verdict">✓ {t.invariantsHold(result.count)}</span>;
   if (result?.state !== 'broken') return <span class="verdict muted">{result?.text ?? t.checking}</span>;
+  const guilty = orders.filter(({ gid }) => orders.length > 1 && result.gids.includes(gid));
   return (
     <strong class="verdict" role="alert">
-      ✗ {result.text}
+      ✗ {guilty.map(({ protocol = '' }) => `${protocols()[protocol] ?? protocol} · `)}
+      {result.text}
     </strong>
   );
 }

@@ -1,7 +1,7 @@
 import { effect } from '@preact/signals';
 import { path } from '../shell/address.js';
 import { describeProblem } from '../shell/problem-texts.js';
-import { describeFailure } from '../shop/describe-failure.js';
+import { reasonOfFailure } from '../shop/failure-reason.js';
 import { orders, placeOrder, type OrderOptions } from '../shop/orders.js';
 
 /**
@@ -27,7 +27,7 @@ function recordOf(key: string): Promise<{ readonly gid: string } | { readonly pr
       const order = orders.value.find((one) => one.key === key);
       if (order?.orderId !== undefined) resolve({ gid: order.orderId });
       else if (order === undefined) resolve({ problem: describeProblem('shop-unavailable') });
-      else if (order.outcome === 'failure') resolve({ problem: describeFailure(order) });
+      else if (order.outcome === 'failure') resolve({ problem: reasonOfFailure(order) });
       else return;
       queueMicrotask(() => stop());
     });

@@ -7,7 +7,7 @@ import { openNewOrder } from './place-order.js';
 import type { ShownOrder } from './shown-order.js';
 import { texts } from './texts.js';
 
-const shortNames = { saga: 'Saga', tcc: 'TCC', '2pc': '2PC', '3pc': '3PC' } as const;
+const shortNames = { saga: 'Saga', tcc: 'TCC', '2pc': '2PC', '3pc': '3PC', none: 'none' } as const;
 
 /** Places the order again with another protocol, and shows both. Only stage 10 has several protocols. */
 export function SameOrder({ order: { placed, protocol, gid } }: { readonly order: ShownOrder }) {
@@ -33,7 +33,6 @@ export function SameOrder({ order: { placed, protocol, gid } }: { readonly order
       {protocolNames.map(
         (name) =>
           name !== protocol &&
-          name !== 'none' &&
           (isOperator.value || !isUnsafeProtocol(name)) && (
             <button
               key={name}

@@ -29,8 +29,11 @@ export function Theatre({ orders, isOpen }: TheatreProps) {
   const pictures = orders.map(({ events }) => knownPicture(events, isGrouped));
   const titles = orders.map(({ protocol = '' }) => texts().diagram(protocols()[protocol] ?? protocol));
   const isLive = orders.every(({ isRecorded }) => !isRecorded);
-  // A single diagram draws its fault. A comparison must also tell whether both orders met the same fault.
-  const showsFaults = orders.some(({ placed }) => (isBeside ? placed?.cause : placed?.isFaultIdle));
+  // A single diagram draws its failpoint, but a pause only if a message has waited for it. A comparison must also tell
+  // whether both orders met the same fault.
+  const showsFaults = orders.some(({ placed }) =>
+    isBeside ? placed?.cause : placed?.isFaultIdle || placed?.cause === 'pause',
+  );
   const retry = pageOrders.value.find(({ orderId }) => orderId === orders[0]?.gid)?.retry;
   return (
     <section class={isBeside ? 'theatre beside' : 'theatre'}>
@@ -56,7 +59,7 @@ export function Theatre({ orders, isOpen }: TheatreProps) {
             <OrderFigures key={order.gid} order={order} isBeside={isBeside} showsFault={showsFaults} />
           ))}
           {isOpen && <OpenOrder orders={orders} />}
-          {isLive && !isOpen && <Verdict gid={orders.map(({ gid }) => gid).join(' ')} />}
+          {isLive && !isOpen && <Verdict orders={orders} />}
         </div>
         <Actions orders={orders} />
       </div>

@@ -56,7 +56,7 @@ function ToldStep({ picture, timeout, isAlone }: ToldStepProps) {
         {selected.number} / {steps.length}
       </b>{' '}
       {emphasise(tellStep(picture, selected, sentences()), names)}
-      {what?.kind === 'fault' && (
+      {what?.kind === 'fault' && !what.point.endsWith('before-receive') && (
         <small class="failpoint muted">
           {texts().failpoint} <code>{what.point}</code>
         </small>

@@ -96,6 +96,7 @@ export const english: Sentences = {
     duplicate: (process, _when, step) => `${process} sends the message ${step} twice.`,
   },
   moments: {
+    'before-receive': (step) => `before it receives ${step}`,
     'before-log': (step) => `before the log write of ${step}`,
     'after-log': (step) => `after the log write of ${step}`,
     'before-send': (step) => `before it sends ${step}`,

@@ -90,6 +90,7 @@ export const chinese: Sentences = {
     duplicate: (process, _when, step) => `${process} 把消息 ${step} 发送了两次。`,
   },
   moments: {
+    'before-receive': (step) => `收到 ${step} 之前`,
     'before-log': (step) => `记录 ${step} 之前`,
     'after-log': (step) => `记录 ${step} 之后`,
     'before-send': (step) => `发送 ${step} 之前`,

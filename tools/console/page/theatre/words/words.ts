@@ -4,8 +4,17 @@ import type { CallOutcome } from '#protocols/trace/protocol-event.js';
 
 type Decision = 'committed' | 'aborted';
 
-/** Place of a fault: `coordinator.decision.after-log` is after the step `decision`, at `after-log`. */
-export type Moment = 'before-log' | 'after-log' | 'before-send' | 'after-receive' | 'before-reply';
+/**
+ * Place of a fault: `coordinator.decision.after-log` is after the step `decision`, at `after-log`.
+ * No failpoint has the moment `before-receive`, at which the console draws a pause of the whole process.
+ */
+export type Moment =
+  | 'before-receive'
+  | 'before-log'
+  | 'after-log'
+  | 'before-send'
+  | 'after-receive'
+  | 'before-reply';
 
 /** Sentences about the steps of a transaction, in one language. Names of processes are arguments. */
 export interface Sentences {

@@ -7,7 +7,7 @@ export interface CustomerCase {
   /** Counted from 1. */
   readonly round: number;
   readonly title: CaseText;
-  /** One sentence. Absent for the wrong answer to a test shopper, and in reports of earlier releases. */
+  /** One sentence. Absent in reports of earlier releases. */
   readonly cause?: CaseText;
   /** The customer's requests, and what happened to the shop meanwhile, in the order of time. */
   readonly story: readonly StoryLine[];

@@ -263,6 +263,8 @@ export interface StepMark {
   readonly offsetsMs?: Readonly<Record<string, number>>;
   /** Set only for the verb `repair`: the number of orders that the step has completed or undone. */
   readonly repairedOrders?: number;
+  /** Set only for the verb `release`, whose `toMs` is the end of its rollout: the new version of each target. */
+  readonly versions?: Readonly<Record<string, string>>;
 }
 
 export interface Doubt {

@@ -1,10 +1,13 @@
 import type { CustomerSession } from '#client/customer-session.js';
 import { orderSchema, type Order } from '#contract/order/schemas.js';
+import { describeEffects } from '#protocols/trace/effect-words.js';
+import { effectsOf } from '#protocols/trace/effects.js';
+import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import { inChinese } from '#rendering/chinese-invariants.js';
 import { formatMoney } from '#rendering/money.js';
+import { namesOrder } from '#rendering/names-order.js';
 import type { Words } from '../phrases.js';
 import { queryContext } from '../shop/own-database.js';
-import type { InvariantResult } from '../trial/damage.js';
 import type { Scene } from '../trial/scene.js';
 import { readStatement, strong } from '../trial/verdict/books.js';
 import { tell } from './case-phrases.js';
@@ -133,9 +136,13 @@ async function describeStatement(customer: CustomerSession): Promise<Words[]> {
 
 export const nameInvariant = (name: string): Words => ({ en: name, zh: inChinese(name) });
 
-/** The invariant of an added service has no `gids`, but its text may quote an order. */
-export const namesOrder = ({ gids = [], actual }: InvariantResult, id: string): boolean =>
-  gids.includes(id) || actual.includes(id);
+/** Returns what the branches of an order have done by its own messages, which the books may contradict. */
+export function describeRecord(id: string, events: readonly ProtocolEvent[]): Words[] {
+  const effects = effectsOf({ events }, true);
+  if (effects.branches.every(({ state }) => state === 'unknown')) return [];
+  const [en, zh] = [describeEffects(effects, 'en').join(', '), describeEffects(effects, 'zh').join('，')];
+  return [tell.byMessages(id, { en, zh })];
+}
 
 export function listBrokenBy({ violated }: Scene, orderIds: readonly string[]): Words[] {
   return violated

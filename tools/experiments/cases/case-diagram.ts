@@ -101,7 +101,8 @@ export async function traceOrder(
       zh,
     });
     const hasEnded = toMs > fromMs && toUs(toMs) <= endUs;
-    return [at(fromMs, labelOf(mark)), ...(hasEnded ? [at(toMs, tell.endOf(labelOf(mark)))] : [])];
+    const end = (mark.verb === 'release' ? tell.rolledOut : tell.endOf)(labelOf(mark));
+    return [at(fromMs, labelOf(mark)), ...(hasEnded ? [at(toMs, end)] : [])];
   });
   const remark =
     all.length === 0

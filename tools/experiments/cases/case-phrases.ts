@@ -1,4 +1,4 @@
-import { phrases } from '../phrases.js';
+import { joined, phrases, type Text, type Words } from '../phrases.js';
 
 /** The title, the story and the books of a case. They state what happened, and name no cure. */
 export const tell = phrases(
@@ -20,10 +20,50 @@ export const tell = phrases(
     slow: (time: string) => `This request took ${time}`,
 
     cause: (clauses: string) => `Cause: ${clauses}.`,
-    likelyCause: (steps: string) =>
-      `No recorded message names the cause. These faults could reach the request: ${steps}.`,
-    unknownCause: 'The cause is unknown: no recorded message names it, and no fault reached the request.',
+    unknownCause:
+      'The cause is unknown: no recorded message names it, and no fault is known to have touched the request.',
     nextClause: '; ',
+    nextItem: ', ',
+    lastItem: ' and ',
+    quoted: (text: string) => `“${text}”`,
+    withVersion: (instance: string, version: string) => `${instance} (version ${version})`,
+    metSteps: (steps: string) => `the request met ${steps}`,
+    newKeys: (keys: string) =>
+      `the customer repeated the purchase under a new idempotency key, so the shop took the keys ${keys} for different orders`,
+    keyIgnored: (key: string) => `the shop has confirmed several orders under the one idempotency key ${key}`,
+    promotedWithout: (server: string, time: string, mode: string) =>
+      `the failover at ${time} made ${server} the primary, which had not received the commit (synchronous: ${mode})`,
+    promotedBefore: (server: string, time: string, mode: string) =>
+      `the failover at ${time} had made ${server} the primary, but the former primary still took the commit (synchronous: ${mode})`,
+    repairUndid: 'a repair has undone the order',
+    leftBehind: (instance: string, step: string) =>
+      `${instance} confirmed the order while ${step} moved the data, and the new databases lack it`,
+    confirmedBy: (instance: string) => `${instance} confirmed the order, and no failover explains its loss`,
+    handled: (instances: string) => `${instances} handled a part of the order`,
+    handlerForgotten: (service: string) =>
+      `the books of ${service} disagree with the order, and no process remembers which instance handled it`,
+    didWork: (instances: string) => `${instances} did its part`,
+    keptWork: (instances: string) => `${instances} did its part of the rejected order, and nothing undid it`,
+    claimedWork: (instances: string) =>
+      `${instances} reported its part as done, but its books disagree with the order`,
+    claimedUndo: (instances: string) => `${instances} reported its part as undone, but its books are wrong`,
+    suspectedUndo: (instances: string) =>
+      `the broken invariant is about the books in which ${instances} undid this order, but it names no order`,
+    abandoned: (protocol: string) => `nothing continued the order afterwards (protocol: ${protocol})`,
+    staleReplica: (server: string, level: string) =>
+      `the read was answered from the replica ${server}, which had not applied the confirmation yet (${level})`,
+    staleCache: (cache: string, level: string) => `the read was answered from ${cache} (${level})`,
+    fromCache: (cache: string) => `it came from ${cache}`,
+    cached: (age: string) => `the cache, whose entry was ${age} old`,
+    level: (level: string) => `X-Consistency: ${level}`,
+    defaultLevel: "the shop's default consistency",
+    contradicted: (instance: string) => `${instance} gave the last answer`,
+    waitedFor: (instance: string, time: string) => `the order waited ${time} for ${instance}`,
+    answeredWith: (instance: string, answer: string) => `${instance} answered ${answer}`,
+    retries: (requests: number, attempts: number) =>
+      `retries multiplied the load: the ${requests} requests that were open with it made ${attempts} attempts`,
+    gaveUp: (service: string, callee: string) => `${service} gave up waiting for ${callee}`,
+    threw: (instance: string, step: string) => `the handler of ${instance} failed in ${step}`,
     neverGot: (service: string, step: string) => `${service} never got ${step}`,
     replyLost: (service: string, step: string) => `the response of ${service} to ${step} was lost`,
     crashed: (service: string) => `${service} crashed`,
@@ -34,6 +74,7 @@ export const tell = phrases(
     committedAlone: (service: string) => `${service} heard nothing more, and committed by itself`,
     diverged: (services: string) => `so the outcome in ${services} differs from the coordinator's decision`,
     endOf: (label: string) => `end of: ${label}`,
+    rolledOut: (label: string) => `rolled out: ${label}`,
 
     order: (items: string) => `The customer orders ${items}`,
     priced: (items: string, price: string) => `${items} for ${price}`,
@@ -64,6 +105,7 @@ export const tell = phrases(
 
     step: (label: string, until: string) => `${label}${until}`,
     until: (time: string) => `, until ${time}`,
+    rolledOutAt: (time: string) => `, rolled out at ${time}`,
     command: (line: string) => `your command: ${line}`,
     promoted: (server: string, mode: string) => `${server} becomes the primary (synchronous: ${mode})`,
 
@@ -80,6 +122,7 @@ export const tell = phrases(
     taken: (pieces: number) => `${pieces} taken`,
     returned: (taken: string, pieces: number) => `${taken}, ${pieces} returned`,
     nothingTaken: 'nothing taken',
+    byMessages: (id: string, effects: string) => `The messages of order ${id} report: ${effects}.`,
     noOrder: 'The shop has stored no order for this purchase.',
     noAccount: "The customer's account no longer exists.",
     statement: (paid: string, owed: string, difference: string) =>
@@ -112,9 +155,44 @@ export const tell = phrases(
     slow: (time) => `这个请求用了 ${time}`,
 
     cause: (clauses) => `原因：${clauses}。`,
-    likelyCause: (steps) => `记录的消息没有指明原因。可能影响这个请求的故障：${steps}。`,
-    unknownCause: '原因未知：记录的消息没有指明原因，也没有故障影响这个请求。',
+    unknownCause: '原因未知：记录的消息没有指明原因，也没有已知的故障影响这个请求。',
     nextClause: '；',
+    nextItem: '、',
+    lastItem: ' 和 ',
+    quoted: (text) => `“${text}”`,
+    withVersion: (instance, version) => `${instance}（版本 ${version}）`,
+    metSteps: (steps) => `这个请求遇到了${steps}`,
+    newKeys: (keys) => `顾客用新的幂等键重复了这次购买，商店因此把幂等键 ${keys} 当成了不同的订单`,
+    keyIgnored: (key) => `商店在同一个幂等键 ${key} 下确认了多笔订单`,
+    promotedWithout: (server, time, mode) =>
+      `${time} 的故障转移让 ${server} 成为主库，而它没有收到这次提交（synchronous: ${mode}）`,
+    promotedBefore: (server, time, mode) =>
+      `${time} 的故障转移已让 ${server} 成为主库，原主库却仍然接受了这次提交（synchronous: ${mode}）`,
+    repairUndid: '修复撤销了这笔订单',
+    leftBehind: (instance, step) => `${instance} 在${step}迁移数据期间确认了这笔订单，新的数据库里没有它`,
+    confirmedBy: (instance) => `${instance} 确认了这笔订单，没有故障转移能解释它的丢失`,
+    handled: (instances) => `${instances} 处理了订单的一部分`,
+    handlerForgotten: (service) => `${service} 的账目与订单不符，且没有进程记得是哪个实例处理的`,
+    didWork: (instances) => `${instances} 完成了它的部分`,
+    keptWork: (instances) => `${instances} 完成了这笔被拒绝的订单中属于它的部分，之后没有被撤销`,
+    claimedWork: (instances) => `${instances} 报告它的部分已完成，但它的账目与订单不符`,
+    claimedUndo: (instances) => `${instances} 报告它的部分已撤销，但它的账目有误`,
+    suspectedUndo: (instances) =>
+      `${instances} 撤销过这笔订单，被破坏的不变量正是关于它的账目，但没有指明订单`,
+    abandoned: (protocol) => `之后没有任何进程继续处理这笔订单（协议：${protocol}）`,
+    staleReplica: (server, level) => `这次读取来自副本 ${server}，它还没有应用这次确认（${level}）`,
+    staleCache: (cache, level) => `这次读取来自${cache}（${level}）`,
+    fromCache: (cache) => `它来自${cache}`,
+    cached: (age) => `缓存，其条目已存在 ${age}`,
+    level: (level) => `X-Consistency: ${level}`,
+    defaultLevel: '商店默认的一致性级别',
+    contradicted: (instance) => `最后一个响应来自 ${instance}`,
+    waitedFor: (instance, time) => `订单等待 ${instance} 用了 ${time}`,
+    answeredWith: (instance, answer) => `${instance} 的响应是 ${answer}`,
+    retries: (requests, attempts) =>
+      `重试使负载成倍增加：与它同时进行的 ${requests} 个请求共发出 ${attempts} 次尝试`,
+    gaveUp: (service, callee) => `${service} 放弃了等待 ${callee}`,
+    threw: (instance, step) => `${instance} 的处理器在 ${step} 中出错`,
     neverGot: (service, step) => `${service} 没有收到 ${step}`,
     replyLost: (service, step) => `${service} 对 ${step} 的响应丢失了`,
     crashed: (service) => `${service} 崩溃了`,
@@ -124,6 +202,7 @@ export const tell = phrases(
     committedAlone: (service) => `${service} 再也没有收到消息，于是自行提交`,
     diverged: (services) => `因此 ${services} 的结果与协调者的决定不同`,
     endOf: (label) => `结束：${label}`,
+    rolledOut: (label) => `发布完成：${label}`,
 
     order: (items) => `顾客订购 ${items}`,
     priced: (items, price) => `${items}，价格 ${price}`,
@@ -153,6 +232,7 @@ export const tell = phrases(
 
     step: (label, until) => `${label}${until}`,
     until: (time) => `，持续到 ${time}`,
+    rolledOutAt: (time) => `，在 ${time} 发布完成`,
     command: (line) => `你的命令：${line}`,
     promoted: (server, mode) => `${server} 成为主库（synchronous: ${mode}）`,
 
@@ -168,6 +248,7 @@ export const tell = phrases(
     taken: (pieces) => `取走 ${pieces} 件`,
     returned: (taken, pieces) => `${taken}，退回 ${pieces} 件`,
     nothingTaken: '没有取走商品',
+    byMessages: (id, effects) => `订单 ${id} 的消息显示：${effects}。`,
     noOrder: '商店没有为这次购买保存任何订单。',
     noAccount: '这位顾客的账户已不存在。',
     statement: (paid, owed, difference) =>
@@ -185,3 +266,9 @@ export const tell = phrases(
     withoutStart: '：接收这笔订单的进程已没有它的事件',
   },
 );
+
+/** Returns `a, b and c`. */
+export function listed(items: readonly Text[]): Words {
+  const before = (index: number): Words => (index === items.length - 1 ? tell.lastItem : tell.nextItem);
+  return joined(...items.flatMap((item, index) => (index === 0 ? [item] : [before(index), item])));
+}

@@ -60,6 +60,7 @@ function newScene({ requests, stored = [], traced = [], paidMinor = 0, ...more }
   const control = {
     transaction: async (gid) => ({ events: traced.includes(gid) ? [began(gid)] : [] }),
     database: { pollAll: async () => [] },
+    processes: { list: async () => [] },
   };
   const plan = {
     kinds: [kindOf({ scenario: 'order', weight: 1 }, { skus: ['MUG'], words: [] })],
@@ -184,6 +185,7 @@ test('a double charge shows the key and the answer of each attempt', async () =>
     `load-a-1: 202 pending as order ${first}, after 300 ms`,
     `load-a-1.2: 201 confirmed as order ${second}, after 20 ms, from order-1`,
   ]);
+  expect(told.cause.en).toMatch(/^Cause: [^;]* the keys load-a-1 and load-a-1\.2 for different orders\.$/);
   expect(told.books[1].en).toContain(`Order ${second} (key load-a-1.2) is CONFIRMED`);
 });
 

@@ -1,6 +1,7 @@
 import type { CaseKind } from '#contract/console/customer-case.js';
 import { describeFailure } from '#load/request-outcome.js';
 import { requestOfKey } from '#load/wire/request-writer.js';
+import { namesOrder } from '#rendering/names-order.js';
 import { select, type Figure } from '../figures/catalogue.js';
 import { defaultLimitMs, isExpected } from '../figures/latency.js';
 import type { Request } from '../figures/observation.js';
@@ -8,7 +9,7 @@ import { isLost, listCharges } from '../figures/order-damage.js';
 import { queryContext } from '../shop/own-database.js';
 import { describeItems, newContentReader } from '../trial/request-content.js';
 import type { Scene } from '../trial/scene.js';
-import { namesOrder, readOrder } from './case-books.js';
+import { readOrder } from './case-books.js';
 import { hasStart, readEvents } from './case-diagram.js';
 import { customerOf } from './purchase.js';
 

@@ -137,7 +137,9 @@ export function purchaseOfStaleRead(read: StaleRead): Purchase {
   };
 }
 
-function describeSource(headers: StaleRead['answer']['headers']): Text | undefined {
+export function describeSource(headers: StaleRead['answer']['headers']): Text | undefined {
+  const ageMs = headers?.get('x-cache-age-ms');
+  if (headers?.get('x-read-from') === 'cache' && ageMs) return tell.cached(formatFigure(Number(ageMs), 'ms'));
   const [server, lagMs] = [headers?.get('x-read-from'), Number(headers?.get('x-replica-lag-ms'))];
   return server && lagMs > 0 ? tell.lagging(server, formatFigure(lagMs, 'ms')) : (server ?? undefined);
 }

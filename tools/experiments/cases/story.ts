@@ -8,10 +8,10 @@ import type { Text, Words } from '../phrases.js';
 import { describeItems } from '../trial/request-content.js';
 import type { Scene } from '../trial/scene.js';
 import { labelOf } from './case-cause.js';
+import type { Promotion } from './case-facts.js';
 import { tell } from './case-phrases.js';
 import type { Attempt, Purchase } from './purchase.js';
 
-const maxSteps = 6;
 const maxPromotions = 3;
 
 const pricedSchema = z.object({ priceMinor: z.number() });
@@ -19,18 +19,9 @@ const pricedSchema = z.object({ priceMinor: z.number() });
 export const inOrderOfTime = (lines: readonly StoryLine[]): StoryLine[] =>
   lines.map((line) => ({ ...line, atMs: Math.round(line.atMs) })).sort((one, other) => one.atMs - other.atMs);
 
-/** Returns the steps that acted before `untilMs`. If there are many, it returns the steps nearest to `atMs`. */
-export function nearestSteps({ seen: { marks = [] } }: Scene, atMs: number, untilMs: number): StepMark[] {
-  const distanceMs = ({ fromMs, toMs }: StepMark): number => Math.max(0, fromMs - atMs, atMs - toMs);
-  return marks
-    .filter(({ acted, verb, fromMs }) => acted && verb !== 'no-load' && fromMs <= untilMs)
-    .sort((one, other) => distanceMs(one) - distanceMs(other))
-    .slice(0, maxSteps);
-}
-
 export function tellStep(mark: StepMark): StoryLine {
   const { verb, label, fromMs, toMs } = mark;
-  const until = toMs > fromMs ? tell.until(formatMoment(toMs)) : '';
+  const until = toMs > fromMs ? (verb === 'release' ? tell.rolledOutAt : tell.until)(formatMoment(toMs)) : '';
   return {
     atMs: fromMs,
     actor: 'fault',
@@ -38,19 +29,15 @@ export function tellStep(mark: StepMark): StoryLine {
   };
 }
 
-export async function tellPromotions({ shop: { host }, seen }: Scene, untilMs: number): Promise<StoryLine[]> {
-  const beginsAtEpochMs = seen.load.origins?.[0]?.beginsAtEpochMs ?? Infinity;
-  const clusters = (await host.control.database.pollAll()) ?? [];
-  return clusters.flatMap(({ history, synchronous }) =>
-    history
-      .map(({ primary, beganAt }): StoryLine => ({
-        atMs: Date.parse(beganAt) - beginsAtEpochMs,
-        actor: 'shop',
-        text: tell.promoted(primary, synchronous),
-      }))
-      .filter(({ atMs }) => atMs >= 0 && atMs <= untilMs)
-      .slice(-maxPromotions),
-  );
+export function tellPromotions(promotions: readonly Promotion[], untilMs: number): StoryLine[] {
+  return promotions
+    .filter(({ atMs }) => atMs <= untilMs)
+    .slice(-maxPromotions)
+    .map(({ atMs, primary, synchronous }) => ({
+      atMs,
+      actor: 'shop',
+      text: tell.promoted(primary, synchronous),
+    }));
 }
 
 export async function tellPurchase(

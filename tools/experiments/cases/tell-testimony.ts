@@ -4,16 +4,21 @@ import type { CustomerCase } from '#contract/console/customer-case.js';
 import { productSchema } from '#contract/inventory/products.js';
 import { orderSchema, type Order } from '#contract/order/schemas.js';
 import { describeFailure } from '#load/request-outcome.js';
+import { formatFigure } from '#rendering/figure-text.js';
 import { formatMoney } from '#rendering/money.js';
+import { namesOrder } from '#rendering/names-order.js';
 import type { Text, Words } from '../phrases.js';
 import { describeItems } from '../trial/request-content.js';
 import type { Scene } from '../trial/scene.js';
 import type { Exchange, Testimony } from '../trial/verdict/visit.js';
-import { listBrokenBy } from './case-books.js';
-import { traceOrder } from './case-diagram.js';
+import { describeRecord, listBrokenBy } from './case-books.js';
+import { tellCause } from './case-cause.js';
+import { readEvents, traceOrder } from './case-diagram.js';
+import { gatherFacts, readPromotions, serversOf, spanOf } from './case-facts.js';
 import { tell } from './case-phrases.js';
+import { tellDamage } from './damage-cause.js';
 import { describeAnswer, type Attempt } from './purchase.js';
-import { inOrderOfTime, nearestSteps, tellAttempt, tellStep } from './story.js';
+import { inOrderOfTime, tellAttempt, tellStep } from './story.js';
 
 /** The story's requests before the contradiction, besides the order's requests. */
 const maxLastRequests = 4;
@@ -87,14 +92,31 @@ export async function tellTestimony(
   const attempts = exchanges
     .filter((one, index) => ofOrder.includes(one) || index >= exchanges.length - maxLastRequests)
     .map(toAttempt);
-  const marks = nearestSteps(scene, attempts[0]?.sentAtMs ?? 0, attempts.at(-1)?.endedAtMs ?? Infinity);
   const calls = ofOrder.map(toAttempt);
   const id = calls.at(-1)?.orderId;
+  const events = id === undefined ? [] : await readEvents(scene, id);
+  const passage = { events, servers: serversOf(attempts), isOrder: id !== undefined, hasSuffered: true };
+  const facts = await gatherFacts(scene, { ...spanOf(scene, attempts, events), ...passage });
+  const { marks } = facts;
+  const broken = scene.violated.filter((invariant) => id !== undefined && namesOrder(invariant, id));
+  const order = ofOrder.map(orderOf).findLast((one) => one !== undefined);
+  const { servedBy, cacheAgeMs } = exchanges.at(-1)?.reply ?? {};
+  const answerer = [
+    ...(servedBy ? [tell.contradicted(facts.withVersion(servedBy))] : []),
+    ...(cacheAgeMs === undefined ? [] : [tell.fromCache(tell.cached(formatFigure(cacheAgeMs, 'ms')))]),
+  ];
+  // If the stored data is wrong, the instance that has shown it is innocent.
+  const causes = broken.length > 0 ? tellDamage(facts, order, broken, await readPromotions(scene)) : answerer;
   return {
     kind: 'wrong-answer',
     title: tell.wrongAnswer,
+    cause: tellCause(causes),
     story: inOrderOfTime([...marks.map(tellStep), ...attempts.map(tellAttempt)]),
-    books: [tell.difference(difference.text), ...listBrokenBy(scene, id === undefined ? [] : [id])],
+    books: [
+      tell.difference(difference.text),
+      ...listBrokenBy(scene, id === undefined ? [] : [id]),
+      ...describeRecord(id ?? '', events),
+    ],
     orders: id === undefined ? [] : [await traceOrder(scene, id, calls, marks)],
   };
 }

@@ -8,7 +8,7 @@ import type { Target } from '#shop-access/disturbance.js';
 import type { LabHost } from '#shop-access/lab-host.js';
 import { findLiveRun } from '#launcher/state/run-record.js';
 import { leavesOf } from '#launcher/plan/values/mapping.js';
-import type { Action } from '../file/experiment.js';
+import type { Action, ReleaseAction } from '../file/experiment.js';
 import { formatTime } from '../figures/figure.js';
 import type { ExperimentShop } from '../shop/experiment-shop.js';
 import { findPrimaries } from '../shop/targets.js';
@@ -33,6 +33,8 @@ export interface Effect {
   repairedOrders?: number;
   /** The number of times that a `fault` action has acted. Set once `end` has resolved. */
   hits?: number;
+  /** The version of each instance that a `release` action has started. Set once `end` has resolved. */
+  versions?: Readonly<Record<string, string>>;
 }
 
 /** A fault outlives its step by this time if nothing ends it, so that it is still listed when it is asked for. */
@@ -61,7 +63,7 @@ export async function beginAction(
     case 'evolve':
       return alwaysActs(await beginEvolve(launcherOf(state), action));
     case 'release':
-      return alwaysActs(() => launcherOf(state).release(toReleaseRequest(action)));
+      return release(state, action);
     case 'repair':
       return repairOrders(host);
     case 'lag': {
@@ -90,6 +92,22 @@ function launcherOf(state: ExperimentShop['state']): LauncherClient {
   const acts = state && findLiveRun(state)?.acts;
   if (state === undefined || acts === undefined) throw new Failure('the shop had no launcher at that time');
   return new LauncherClient(acts.port, readFileSync(state.adminTokenPath, 'utf8').trim());
+}
+
+function release(state: ExperimentShop['state'], action: ReleaseAction): Effect {
+  const effect: Effect = {
+    end: async () => {
+      const { instances } = await launcherOf(state).release(toReleaseRequest(action));
+      const isForAll = action.instances === 'all' || action.version === 'stable';
+      effect.versions = Object.fromEntries(
+        instances.flatMap(({ name, version, canaryPercent }) =>
+          version !== undefined && (isForAll || canaryPercent !== undefined) ? [[name, version]] : [],
+        ),
+      );
+      return true;
+    },
+  };
+  return effect;
 }
 
 function repairOrders({ control }: LabHost): Effect {

@@ -94,7 +94,8 @@ async function runStep(
     const fromMs = Math.round(clock.nowMs);
     const { acted, toMs } = await awaitEnd(effect, step, fromMs, clock);
     mark = withOffsets({ ...mark, fromMs, toMs, acted }, effect);
-    const { repairedOrders, hits } = effect;
+    const { repairedOrders, hits, versions } = effect;
+    if (versions !== undefined) mark = { ...mark, targets: Object.keys(versions), versions };
     if (hits !== undefined) mark = { ...mark, hits };
     if (repairedOrders !== undefined) mark = { ...mark, repairedOrders, label: `repair (${repairedOrders})` };
     const why =

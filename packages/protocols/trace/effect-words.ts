@@ -23,7 +23,7 @@ const words: Readonly<Record<'en' | 'zh', EffectWords>> = {
     colon: ': ',
   },
   zh: {
-    ofOrder: { inventory: ['库存', '已扣减'], account: ['钱', '已支付'] },
+    ofOrder: { inventory: ['库存', '已扣减'], account: ['款项', '已支付'] },
     states: {
       moved: '已完成',
       held: '已预留',

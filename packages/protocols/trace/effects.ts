@@ -196,7 +196,10 @@ function isWhole(events: readonly ProtocolEvent[]): boolean {
   const own = events.filter(({ process }) => process === end?.process).map(({ what }) => what);
   return (
     own.some((what) => what.kind === 'began' || (what.kind === 'received' && what.message === 'execute')) &&
-    !own.some(({ kind }) => kind === 'took-over')
+    !own.some(({ kind }) => kind === 'took-over') &&
+    !events.some(
+      ({ what }) => what.kind === 'received' && factsOfPhase.has(what.message) && what.from !== end?.process,
+    )
   );
 }
 

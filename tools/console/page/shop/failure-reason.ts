@@ -15,7 +15,7 @@ const texts = translations<ReasonTexts>(
     reasons: {
       'out-of-stock': 'Sold out.',
       'insufficient-funds': 'Not enough money in the account.',
-      aborted: 'A process did not respond in time.',
+      aborted: 'A process stopped responding.',
       overloaded: 'The shop was overloaded.',
       unavailable: 'The database accepted no writes.',
       'not-connected': 'No connection.',
@@ -27,7 +27,7 @@ const texts = translations<ReasonTexts>(
     reasons: {
       'out-of-stock': '已售罄。',
       'insufficient-funds': '账户余额不足。',
-      aborted: '有进程没有按时响应。',
+      aborted: '有进程停止了响应。',
       overloaded: '商店过载。',
       unavailable: '数据库当时不接受写入。',
       'not-connected': '无法建立连接。',

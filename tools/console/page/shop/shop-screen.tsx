@@ -156,7 +156,6 @@ function Summary() {
         {isChecking ? t.checking : result?.text}
         {result?.gids.slice(0, maxNamedOrders).map((gid) => (
           <Link key={gid} to={`/orders/${gid}`}>
-            {' '}
             {t.order(gid.slice(-shortIdLength))}
           </Link>
         ))}

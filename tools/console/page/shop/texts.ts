@@ -59,7 +59,7 @@ export const texts = translations(
     outcomes: 'Orders of this page with this outcome',
     check: 'Check money and stock',
     checking: 'Checking …',
-    order: (id: string) => `▸ order ${id}`,
+    order: (id: string) => `order ${id} ▸`,
   },
   {
     heading: '每一次远程调用都有三种结果',
@@ -116,7 +116,7 @@ export const texts = translations(
     outcomes: '本页中得到此结果的订单数',
     check: '核对钱和库存',
     checking: '正在核对……',
-    order: (id: string) => `▸ 订单 ${id}`,
+    order: (id: string) => `订单 ${id} ▸`,
   },
 );
 

@@ -34,7 +34,7 @@ export function OrderFigures({ order, isBeside, showsFault }: OrderFiguresProps)
         <OutcomeMark outcome={outcome} /> <b>{t.result(protocols()[protocol] ?? protocol, words[outcome])}</b>
       </li>
       {order.missing !== undefined && (
-        <li>
+        <li class="branches">
           <OrderEffects key={order.gid} gid={order.gid} />
         </li>
       )}

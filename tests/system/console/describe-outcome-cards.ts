@@ -14,7 +14,7 @@ export function describeOutcomeCards(console: () => ConsoleUnderTest, canTimeOut
     // The recording comes first, because on a busy machine a real order can time out too.
     await timeout.getByRole('button', { name: 'Play a recorded timeout' }).click();
     await timeout.getByRole('button', { name: 'Retry with the same key' }).click();
-    await timeout.getByText('Recorded The retry found the order paid.').waitFor();
+    await timeout.getByText('Recorded The retry found the order confirmed.').waitFor();
     expect(await page.locator('[data-count]').allInnerTexts()).toEqual(['0', '0', '0']);
     await timeout.getByRole('link', { name: 'Messages' }).click();
     await page.getByText('A recorded order').waitFor();
@@ -38,7 +38,9 @@ export function describeOutcomeCards(console: () => ConsoleUnderTest, canTimeOut
       // Only at stage 10 does the retry wait for a click.
       if (console().shop.stage === 10) await timeout.getByRole('button', { name: 'Retry' }).click();
       await page.locator('[data-count=success]:text-is("2")').waitFor();
-      expect(await timeout.innerText()).toMatch(/The retry found the order paid\.\s+\d+ attempts, one order/);
+      expect(await timeout.innerText()).toMatch(
+        /The retry found the order confirmed\.\s+\d+ attempts, one order/,
+      );
       expect(await page.locator('.card[data-outcome] a').count()).toBe(3);
       expect(await ordersOfVisitor(page, console().shop)).toEqual({ CONFIRMED: 2, REJECTED: 1 });
       await timeout.getByRole('link', { name: 'Messages' }).click();
@@ -73,7 +75,7 @@ export function describeOutcomeCards(console: () => ConsoleUnderTest, canTimeOut
     await page.goto(`${page.url()}${new URL(await console().console.operatorUrl()).hash}`);
     await page.getByLabel('Next order').and(page.locator(':enabled')).waitFor();
     losesResponses = false;
-    await page.getByText('The retry found the order paid').waitFor();
+    await page.getByText('The retry found the order confirmed').waitFor();
     await page.unrouteAll({ behavior: 'wait' });
     expect([keys.size, orderIds.size, await ordersOfVisitor(page, console().shop)]).toEqual([
       1,
@@ -102,7 +104,7 @@ function describeImpatientBuyer(console: () => ConsoleUnderTest): void {
       await page.locator('.card.timeout').getByText('The page retries with the same key').waitFor();
     }
     isConnected = true;
-    await page.getByText('The retry found the order paid').waitFor();
+    await page.getByText('The retry found the order confirmed').waitFor();
     await page.unrouteAll({ behavior: 'wait' });
     expect([keys.size, await ordersOfVisitor(page, console().shop)]).toEqual([
       1,

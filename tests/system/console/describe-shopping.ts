@@ -36,10 +36,8 @@ export function describeShopping(console: () => ConsoleUnderTest, hasCoordinator
     await page.getByRole('button', { name: 'One Moon Lamp more' }).click();
     await page.getByRole('button', { name: 'Buy for' }).click();
     const card = page.locator('[data-outcome=failure]');
-    await card.waitFor();
-    expect(await card.innerText()).toMatch(
-      /Sold out\. No stock was reserved, no money was charged\.\s+HTTP 409/,
-    );
+    await card.getByText(/Money: (untouched|rolled back)/).waitFor();
+    expect(await card.innerText()).toMatch(/Sold out\.\s+Stock: untouched\s+Money: .*\s+HTTP 409/);
     await page.getByRole('button', { name: 'One Moon Lamp less' }).click();
   });
 

@@ -79,6 +79,8 @@ export interface TestShopOptions {
   readonly hasNetworkFaults?: boolean;
   /** Further values, as for `--set`. The default is `patient`. */
   readonly settings?: readonly string[];
+  /** A file of further values, as for `--values`. */
+  readonly values?: string;
   /** Further variables for `tristate up`. */
   readonly environment?: () => Record<string, string>;
 }
@@ -120,6 +122,7 @@ export class TestShop {
       transport,
       store,
       hasNetworkFaults,
+      values,
       settings = this.stage < 5 ? [] : patient,
     } = this.options;
     return [
@@ -135,6 +138,7 @@ export class TestShop {
       ...(transport === undefined ? [] : ['--transport', transport]),
       ...(store === undefined ? [] : ['--store', store]),
       ...(hasNetworkFaults ? ['--network-faults'] : []),
+      ...(values === undefined ? [] : ['--values', values]),
       ...settings.flatMap((setting) => ['--set', setting]),
     ];
   }

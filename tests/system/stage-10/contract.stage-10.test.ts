@@ -1,5 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeConsole } from '../console/describe-console.js';
+import { describeHalfDoneOrder } from '../console/describe-half-done-order.js';
+import { useShopCounter } from '../console/shop-counter.js';
 import { describeAnyText } from '../e2e/any-text.js';
 import { describeBadRequests } from '../e2e/bad-requests.js';
 import { describeConsistency } from '../e2e/consistency.js';
@@ -44,4 +46,5 @@ describe('stage 10, services', () => {
   });
 
   describeAnyText(shop);
+  describe('the card of a half-done order', () => describeHalfDoneOrder(useShopCounter(shop)));
 });

@@ -28,6 +28,18 @@ const exercises = [
   ['8-full-van', undelivered, undelivered],
 ] as const;
 
+/** The cause that the case of each starter must name. */
+const causes = {
+  '1-slow-pages': /“slow monolith-2 by 1(500ms|\.5s)”/,
+  '2-crawler': /“delay postgres\S* by 100ms”/,
+  '3-missing-order': /the read was answered from the replica postgres-2/,
+  '4-long-outage': /^(?!.*pause).*retries multiplied the load/,
+  '5-paid-twice': /under a new idempotency key, so the shop took the keys \S+(,| and) /,
+  '6-paid-but-rejected': /gave up waiting for account-\d.*did its part of the rejected order/,
+  '7-wrong-points': /bonus-1 \(version \S+\) undid this order/,
+  '8-full-van': /delivery-1 \(version \S+\) /,
+};
+
 /** Returns the checks that the measured figures do not meet, as if other programs had not slowed the trial. */
 function listUnmetChecks({ file, variants }) {
   const asIfIdle = variants.map((variant) => ({
@@ -43,7 +55,7 @@ function listUnmetChecks({ file, variants }) {
 }
 
 /** On a busy machine the verdict may be "undecided". Even then, the measured figures must fail exactly these checks. */
-function expectRun(path: string, failingChecks: readonly RegExp[]): void {
+function expectRun(path: string, failingChecks: readonly RegExp[], cause?: RegExp): void {
   const command = [join(repositoryRoot, 'bootstrap/cli.mjs'), 'run', `examples/workshop/${path}`, '--json'];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, {
     cwd: repositoryRoot,
@@ -56,13 +68,16 @@ function expectRun(path: string, failingChecks: readonly RegExp[]): void {
   const { doubts } = report.variants[0].trials[0];
   expect(doubts.filter(({ code }) => !slownessDoubts.has(code))).toEqual([]);
   expect([failingChecks.length === 0 ? 0 : 1, ...(doubts.length > 0 ? [2] : [])]).toContain(status);
+  // An undecided run has no failed check, and so may have no case.
+  const hasCause = cause !== undefined && (status === 1 || report.case !== undefined);
+  expect(report.case?.cause.en ?? '').toMatch(hasCause ? cause : /^/);
   if (status === 2) process.stderr.write(`${path}: ${report.answer}\n`);
 }
 
 describe.each(exercises)('exercise %s', (name, ofStarter, ofWrongCure) => {
   test.each([
-    ['the starter fails', `${name}.yaml`, ofStarter],
-    ['the wrong cure fails', `wrong-cures/${name}.yaml`, ofWrongCure],
-    ['the solution passes', `solutions/${name}.yaml`, []],
-  ])('%s', (_, path, failingChecks) => expectRun(path, failingChecks), hangMs);
+    ['the starter fails', `${name}.yaml`, ofStarter, causes[name]],
+    ['the wrong cure fails', `wrong-cures/${name}.yaml`, ofWrongCure, undefined],
+    ['the solution passes', `solutions/${name}.yaml`, [], undefined],
+  ])('%s', (_, path, failingChecks, cause) => expectRun(path, failingChecks, cause), hangMs);
 });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect } from '@jest/globals';
+import { afterAll, beforeAll } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import type { EffectState } from '#protocols/trace/effects.js';
 import type { TestShop } from '../e2e/shop.js';
@@ -65,14 +65,14 @@ export class ShopCounter {
    * @param cards a selector
    */
   async expectTruth(cards: string, isWanted: (states: EffectState[]) => boolean = () => true) {
-    const card = this.page.locator(cards).filter({ has: this.page.locator('.effects li') });
+    const card = this.page.locator(cards).filter({ has: this.page.locator('.order-effects li') });
     let seen = '';
     const compare = async () => {
       const states = await card
-        .locator('.effects li')
+        .locator('.order-effects li')
         .evaluateAll((all) => all.map((one) => one.dataset.state));
       const [link] = await card.locator('a').evaluateAll((all) => all.map((one) => one.pathname));
-      if (states.length === 0 || link === undefined) return undefined;
+      if (states.length < 2 || link === undefined) return undefined;
       const gid = link.replace('/orders/', '');
       const books = await booksOfOrder(this.shop.stateFolder, gid);
       seen = `The card says ${states.join()}, and the databases have ${books.join()}.`;
@@ -82,9 +82,7 @@ export class ShopCounter {
       );
       return isTrue && isWanted(states) ? { gid, states } : undefined;
     };
-    const found = await waitUntil('a true card', deadlineMs, compare, () => seen);
-    expect(found.states.length).toBeGreaterThanOrEqual(2);
-    return found;
+    return waitUntil('a true card', deadlineMs, compare, () => seen);
   }
 }
 

@@ -65,7 +65,7 @@ describe('the cards of stage 10, with an added service', () => {
     await counter().open('protocol=saga');
     await counter().buy();
     const healthy = await expectKnownEnd(counter());
-    await page.getByRole('link', { name: 'Messages' }).click();
+    await page.locator('.card.success').getByRole('link', { name: 'Messages' }).click();
     await page.getByText('no invariant reports this order').waitFor();
     await page.locator('.same-order').getByRole('button', { name: 'none' }).waitFor();
 

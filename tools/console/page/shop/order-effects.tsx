@@ -27,7 +27,7 @@ export function OrderEffects({ gid }: { readonly gid: string }): JSX.Element {
     return () => (isShown = false);
   }, [gid]);
   return (
-    <ul class="effects">
+    <ul class="order-effects">
       {effects.value?.branches.map((branch, index) => (
         <li key={index} data-state={branch.state}>
           {branch[language.value]}

@@ -1,7 +1,9 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { RequiredModules } from './required-modules.js';
 
-afterEach(() => void delete process.env.TRISTATE_PEERS);
+afterEach(() => {
+  delete process.env.TRISTATE_PEERS;
+});
 
 const cats = { service: 'cats', services: { cats: { participant: true } } };
 

@@ -11,7 +11,9 @@ export function variablesByReader(files, page) {
   const code = files.filter(
     ({ path }) => /^(packages|services|tools|bootstrap)\/.*\.(ts|mjs)$/.test(path) && !isTest(path),
   );
-  const ofProcesses = new Map(code.filter(({ text }) => /\bz\.object\(/.test(text)).flatMap(schemaDefaults));
+  const ofProcesses = new Map(
+    schemaDefaults(code.filter(({ text }) => text.includes("from 'zod'") || text.includes('readVariables('))),
+  );
   const compose = files.find(({ path }) => path === 'docker-compose.yml').text;
   const ofCompose = new Map(
     [...compose.matchAll(/\$\{(TRISTATE_\w+):?-([^}]*)\}/g)].map(([, name, value]) => [
@@ -33,19 +35,27 @@ export function variablesByReader(files, page) {
   };
 }
 
-/** The variables in the zod schemas of a file, with their defaults. */
-function schemaDefaults({ path, text }) {
-  const found = [];
-  if (!text.includes('TRISTATE_')) return found;
-  walk(parseSource(path, text), (node) => {
-    if (!ts.isPropertyAssignment(node) || !node.name.getText().startsWith('TRISTATE_')) return;
-    if (!ts.isCallExpression(node.parent.parent) || node.parent.parent.expression.getText() !== 'z.object')
-      return;
+/** The variables in the zod schemas of the files, with their defaults. Several variables can share a named schema. */
+function schemaDefaults(files) {
+  const named = new Map();
+  const variables = [];
+  for (const { path, text } of files.filter(
+    ({ path, text }) => text.includes('TRISTATE_') || path.includes('config'),
+  ))
+    walk(parseSource(path, text), (node) => {
+      if (ts.isVariableDeclaration(node) && /^z\s*\..*\.default\(/s.test(node.initializer?.getText() ?? ''))
+        named.set(node.name.getText(), node.initializer.getText());
+      if (!ts.isPropertyAssignment(node) || !node.name.getText().startsWith('TRISTATE_')) return;
+      const owner = node.parent.parent;
+      const ownerName = ts.isCallExpression(owner) ? owner.expression.getText() : owner.name?.getText();
+      if (/^z\.object$|[vV]ariables$/.test(ownerName ?? '') && path.includes('config'))
+        variables.push([node.name.getText(), node.initializer.getText()]);
+    });
+  return variables.map(([name, schema]) => {
     const [, value = ''] =
-      /\.(?:default|prefault)\('?(true|false|[\d._]+|(?<=')[^']+)'?\)$/.exec(node.initializer.getText()) ??
+      /\.(?:default|prefault)\('?(true|false|[\d._]+|(?<=')[^']+)'?\)$/.exec(named.get(schema) ?? schema) ??
       [];
     const spelled = { true: 'on', false: 'off' }[value] ?? value.replaceAll(/(?<=\d)_/g, '');
-    found.push([node.name.getText(), spelled && `\`${spelled}\``]);
+    return [name, spelled && `\`${spelled}\``];
   });
-  return found;
 }

@@ -49,7 +49,7 @@ export const tell = phrases(
     claimedUndo: (instances: string) => `${instances} reported its part as undone, but its books are wrong`,
     suspectedUndo: (instances: string) =>
       `the broken invariant is about the books in which ${instances} undid this order, but it names no order`,
-    abandoned: (protocol: string) => `nothing continued the order afterwards (protocol: ${protocol})`,
+    abandoned: (protocol: string) => `the order has stayed PENDING (protocol: ${protocol})`,
     staleReplica: (server: string, level: string) =>
       `the read was answered from the replica ${server}, which had not applied the confirmation yet (${level})`,
     staleCache: (cache: string, level: string) => `the read was answered from ${cache} (${level})`,
@@ -179,7 +179,7 @@ export const tell = phrases(
     claimedUndo: (instances) => `${instances} 报告它的部分已撤销，但它的账目有误`,
     suspectedUndo: (instances) =>
       `${instances} 撤销过这笔订单，被破坏的不变量正是关于它的账目，但没有指明订单`,
-    abandoned: (protocol) => `之后没有任何进程继续处理这笔订单（协议：${protocol}）`,
+    abandoned: (protocol) => `这笔订单一直处于 PENDING（协议：${protocol}）`,
     staleReplica: (server, level) => `这次读取来自副本 ${server}，它还没有应用这次确认（${level}）`,
     staleCache: (cache, level) => `这次读取来自${cache}（${level}）`,
     fromCache: (cache) => `它来自${cache}`,

@@ -36,8 +36,8 @@ const causes = {
   '4-long-outage': /^(?!.*pause).*retries multiplied the load/,
   '5-paid-twice': /under a new idempotency key, so the shop took the keys \S+(,| and) /,
   '6-paid-but-rejected': /gave up waiting for account-\d.*did its part of the rejected order/,
-  '7-wrong-points': /bonus-1 \(version \S+\) undid this order/,
-  '8-full-van': /delivery-1 \(version \S+\) /,
+  '7-wrong-points': /bonus\S* \(version \S+\) undid this order/,
+  '8-full-van': /the handler of delivery\S* failed in confirm/,
 };
 
 /** Returns the checks that the measured figures do not meet, as if other programs had not slowed the trial. */

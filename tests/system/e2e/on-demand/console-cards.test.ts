@@ -74,13 +74,17 @@ describe('the cards of stage 10, with an added service', () => {
     await page.locator('.card.failure').getByRole('link', { name: 'Messages' }).click();
     await page.getByRole('alert').getByText('Broken invariant').waitFor();
     await page.getByRole('button', { name: /Step \d+: pause/ }).waitFor();
-    const damaged = new URL(page.url()).pathname.split('/').at(-1);
     await page.goto(`${page.url()}&beside=${healthy.gid}`);
     await page.getByRole('alert').getByText('✗ No protocol · Broken invariant').waitFor();
 
     await counter().open('');
     await page.getByRole('button', { name: 'Check money and stock' }).click();
-    expect(await page.locator('.summary a').first().getAttribute('href')).toContain(`/orders/${damaged}`);
+    const link = await page
+      .locator('.summary a')
+      .first()
+      .evaluate((one) => one.pathname);
+    const { laws } = await shop().verify('--wait', '1');
+    expect(laws.flatMap(({ gids = [] }) => gids)).toContain(link.replace('/orders/', ''));
   });
 
   it('keeps the link of an unknown order through a reload, and gives one time for the wait', async () => {

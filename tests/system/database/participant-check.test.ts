@@ -107,7 +107,7 @@ describe('the check of a participant', () => {
         'withdraw fails after: apply, cancel',
         '  expected  responses done, done; data { balance: 100, held: 0 }',
         '  actual    responses done, silent; data { balance: 70, held: 0 }',
-        '  error     error: column "balanse" of relation "accounts" does not exist',
+        '  error     column "balanse" of relation "accounts" does not exist',
       ].join('\n'),
     );
   });

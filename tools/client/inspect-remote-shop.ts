@@ -1,7 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from './database-client.js';
 import type { ControlClient } from './control-client.js';
-import { probeMs } from './read-availability.js';
+import { listAfterProbes } from './read-availability.js';
 import type { ProcessPulse } from '#contract/control/process-openapi.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 
@@ -41,9 +40,8 @@ export async function inspectRemoteShop({
   database,
   processes,
 }: ControlClient): Promise<InspectedProcess[]> {
-  await processes.list();
-  await delay(probeMs);
-  const [view, clusters, planned] = await Promise.all([members.find(), database.findAll(), processes.list()]);
+  const planned = await listAfterProbes(() => processes.list());
+  const [view, clusters] = await Promise.all([members.find(), database.findAll()]);
   const isLeaderless = planned.every(({ pulse }) => pulse?.term === undefined);
   const services = (view?.members ?? []).map(
     ({ name, service, state, version, canaryPercent }): InspectedProcess => ({

@@ -11,8 +11,22 @@ import type { Cluster } from './database-client.js';
 import type { LauncherClient } from './launcher-client.js';
 import type { Processes } from './processes-client.js';
 
-/** A request for the pulses makes the services probe the store and Redis. The next request after this time has the result. */
-export const probeMs = 1_200;
+/** A probe of a silent server has its result after this time. */
+const maxProbeMs = 1_200;
+const probePollMs = 10;
+
+/** A request for the pulses makes the services probe the store and Redis. Returns the pulses that have these results. */
+export async function listAfterProbes(list: Processes['list']): ReturnType<Processes['list']> {
+  const deadlineMs = performance.now() + maxProbeMs;
+  const before = new Map((await list()).map(({ name, pulse }) => [name, pulse?.probes]));
+  for (let pauseMs = probePollMs; ; pauseMs *= 2) {
+    const isLast = performance.now() >= deadlineMs;
+    const latest = await list();
+    const isProbing = latest.some(({ name, pulse }) => pulse?.probes !== undefined && pulse.probes === before.get(name));
+    if (isLast || !isProbing) return latest;
+    await delay(Math.max(0, Math.min(pauseMs, deadlineMs - performance.now())));
+  }
+}
 
 interface ShopSources {
   readonly processes: Processes;
@@ -24,11 +38,11 @@ interface ShopSources {
   readonly launcher?: LauncherClient | undefined;
 }
 
-/** Asks each process twice, and derives what customers can do. The result is `unknown` if no list of them arrives. */
+/** Asks each process, and derives what customers can do. The result is `unknown` if no list of them arrives. */
 export async function readAvailability(sources: ShopSources): Promise<Availability> {
   const { processes, nginx, absenceOf, launcher } = sources;
   const list = (): ReturnType<Processes['list']> => processes.list().catch(() => []);
-  const [, latest, clusters = []] = await Promise.all([list(), delay(probeMs).then(list), sources.clusters]);
+  const [latest, clusters = []] = await Promise.all([listAfterProbes(list), sources.clusters]);
   const results = await launcher?.results().catch(() => undefined);
   const reports = latest.map(({ name, service, pulse }): ProcessReport => ({
     name,

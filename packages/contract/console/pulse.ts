@@ -71,6 +71,8 @@ export const pulseSchema = z.object({
   /** Calls and messages of other services, over gRPC or the RPC. */
   incomingCalls: z.object({ inFlight: countSchema, ended: countSchema }),
   work: workSchema,
+  /** Ended probes of the store or of Redis. A reading of the pulse starts a probe. Absent if the process probes no server. */
+  probes: countSchema.optional(),
   /** The latest results of orders, pages and log-ins. Set only by a process that serves such requests. */
   results: resultsSchema.optional(),
   /** The declarations of all services. Set together with `results`. */

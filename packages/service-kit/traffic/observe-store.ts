@@ -16,9 +16,7 @@ export function observeStore(urls: readonly string[], traffic: Traffic, access?:
   const members = urls.map(
     (url, index) => new ObservedMember(`store-${index + 1}`, { password: undefined, ...access, urls: [url] }),
   );
-  let isAsking = false;
-  const ask = async (): Promise<void> => {
-    isAsking = true;
+  traffic.probeOnPulse(async () => {
     const answers = await Promise.all(members.map((member) => member.ask()));
     members.forEach(({ name }, index) => {
       const answer = answers[index];
@@ -26,10 +24,6 @@ export function observeStore(urls: readonly string[], traffic: Traffic, access?:
     });
     const leader = answers.findIndex((answer) => typeof answer !== 'string' && isLeader(answer));
     traffic.storeLeader = members[leader]?.name;
-    isAsking = false;
-  };
-  traffic.onPulse(() => {
-    if (!isAsking) void ask();
   });
   return () => members.forEach(({ client }) => client.close());
 }

@@ -49,6 +49,21 @@ export class Traffic {
     this.pulseListeners.push(listener);
   }
 
+  /** Runs `probe` after each reading of the counters, one run at a time. It observes a server, and must not reject. */
+  probeOnPulse(probe: () => Promise<void>): void {
+    let isRunning = false;
+    let ended = 0;
+    this.onPulse((pulse) => {
+      pulse.probes = Math.min(pulse.probes ?? ended, ended);
+      if (isRunning) return;
+      isRunning = true;
+      void probe().then(() => {
+        isRunning = false;
+        ended += 1;
+      });
+    });
+  }
+
   /** Counts a public request as in flight. @returns the function that ends it */
   beginRequest(): (outcome: CallOutcome, isServed?: boolean) => void {
     const beganAtMs = performance.now();

@@ -13,9 +13,7 @@ const maxSilenceMs = 3_000;
 export function observeRedis(config: RedisConfig, traffic: Traffic): void {
   let redis: ScriptedRedis | undefined;
   let absence: NodeState | undefined;
-  let isAsking = false;
-  const ask = async (): Promise<void> => {
-    isAsking = true;
+  traffic.probeOnPulse(async () => {
     const beganAtMs = performance.now();
     const silence = setTimeout(() => (absence = 'silent'), silentAfterMs).unref();
     try {
@@ -33,10 +31,8 @@ export function observeRedis(config: RedisConfig, traffic: Traffic): void {
       redis = undefined;
     }
     clearTimeout(silence);
-    isAsking = false;
-  };
+  });
   traffic.onPulse((pulse) => {
     if (absence !== undefined) pulse.servers['redis'] = absence;
-    if (!isAsking) void ask();
   });
 }

@@ -1,5 +1,5 @@
 import { format } from 'node:util';
-import { Logger as ApplicationLogger, type Abstract, type LoggerService } from '@nestjs/common';
+import type { Abstract, LoggerService } from '@nestjs/common';
 import {
   pino,
   stdTimeFunctions,
@@ -36,16 +36,6 @@ export function createLogger(
     },
   };
   return pino(options, destination);
-}
-
-/** Sends warnings and errors to Nest's logger, in an application without `ServiceModule`. */
-export function loggerOfNest(context: string): Logger {
-  const logger = new ApplicationLogger(context);
-  const write = (line: string): void => {
-    const { level, msg, err } = JSON.parse(line) as { level: Level; msg: string; err?: Error };
-    logger[level === 'warn' ? 'warn' : 'error'](err === undefined ? msg : `${msg}: ${err.message}`);
-  };
-  return createLogger({ name: context, service: context, logLevel: 'warn' }, { write });
 }
 
 /** The parts of Nest that report each module and each route at the start. */

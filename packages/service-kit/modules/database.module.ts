@@ -13,7 +13,8 @@ import { readDatabaseConfig, type Databases, type DatabaseServer } from '../conf
 import { InstanceConfig } from '../config/instance-config.js';
 import { Health } from '../health/health.js';
 import { currentReading } from '../logging/correlation.js';
-import { Logger, loggerOfNest } from '../logging/logger.js';
+import { loggerOfNest } from '../logging/logger-of-nest.js';
+import { Logger } from '../logging/logger.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Schemas, schemasByDatabase, type SchemaMigrations } from '../process/schemas.js';
 import { optional, typedFactory } from '../process/typed-factory.js';

@@ -43,10 +43,16 @@ describe('the repository is tidy', () => {
     expect(builtIn.filter((entry) => !readme.includes(`| [${entry}](${entry}) |`))).toEqual([]);
   });
   it('has no import cycle between the parts of a package', () => expectNone(importCycleFindings(sources)));
+  it.each([
+    'tools/cli/all-commands.ts',
+    'tools/console/main.ts',
+    'services/store/main.ts',
+    'services/front-door/main.ts',
+  ])('starts %s without Nest', (entry) => expectNone(loadFindings(sources, entry, '@nestjs/common')));
   it('starts the command line tool without gRPC', () =>
-    expectNone(loadFindings(sources, 'tools/cli/main.ts', '@grpc/grpc-js')));
+    expectNone(loadFindings(sources, 'tools/cli/all-commands.ts', '@grpc/grpc-js')));
   it('starts the command line tool without foreign code', () =>
-    expectNone(loadFindings(sources, 'tools/cli/main.ts', 'koffi')));
+    expectNone(loadFindings(sources, 'tools/cli/all-commands.ts', 'koffi')));
   it.each(['core', 'sdk-trace'])('starts a service without @opentelemetry/%s', (name) =>
     expectNone(loadFindings(sources, 'services/monolith/main.ts', `@opentelemetry/${name}`)),
   );

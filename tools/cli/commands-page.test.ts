@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from '@jest/globals';
 import { Help, type Command } from 'commander';
 import { expectGenerated } from '../../tests/support/run/expect-generated.js';
-import { newProgram } from './main.js';
+import { newProgram } from './all-commands.js';
 import { repositoryRoot } from '#launcher/repository.js';
 
 const page = join(repositoryRoot, 'docs/reference/commands.md');

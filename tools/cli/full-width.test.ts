@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Command } from 'commander';
-import { newProgram } from './main.js';
+import { newProgram } from './all-commands.js';
 
 const samples = [
   '1',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { InvalidArgumentError } from 'commander';
 
-import { newProgram } from './main.js';
+import { newProgram } from './all-commands.js';
 import { wholeNumber } from './options.js';
 
 describe('command line', () => {

@@ -1,48 +1,42 @@
-import { Command, CommanderError, Option } from 'commander';
+import { CommanderError, type Command } from 'commander';
 
-import { addAside } from './commands/aside.js';
-import { addBackup } from './commands/backup.js';
-import { addBalance } from './commands/balance.js';
-import { addConsole } from './commands/console.js';
-import { addDatabase } from './commands/database.js';
-import { addDoctor } from './commands/doctor.js';
-import { addDown } from './commands/down.js';
-import { addEvolution } from './commands/evolution.js';
-import { addEvolve } from './commands/evolve.js';
-import { addFault } from './commands/fault.js';
-import { addForward } from './commands/forward.js';
-import { addLab } from './commands/lab.js';
-import { addLoad } from './commands/load.js';
-import { addMembers } from './commands/members.js';
-import { addOrder } from './commands/order.js';
-import { addProcess } from './commands/process.js';
-import { addRelease } from './commands/release.js';
-import { addMoveToVolumes, addRestore } from './commands/restore.js';
-import { addRun } from './commands/run.js';
-import { addSecrets } from './commands/secrets.js';
-import { addSettings } from './commands/settings.js';
-import { addStages } from './commands/stages.js';
-import { addStatus } from './commands/status.js';
-import { addStore } from './commands/store.js';
-import { addTransaction } from './commands/transaction.js';
-import { addTransfer } from './commands/transfer.js';
-import { addUp } from './commands/up.js';
-import { addVerify } from './commands/verify.js';
-import { readVersion } from '#bootstrap/shared/folders.mjs';
 import { Failure } from '#client/failure.js';
 import { describeSystemError } from '#client/system-error.js';
 import { UnreadableFile } from '#input/text-file.js';
 import { ignorePostgresVariables } from '#launcher/postgres/client-variables.js';
-import { openRelease } from './open-release.js';
-import { kubeOption } from './options.js';
-import { acceptAnySpelling, respellArguments } from './spelling.js';
+import { newProgramWith, type AddCommand } from './program.js';
+import { respellArguments } from './spelling.js';
+
+/** The commands that people type most. Each loads alone, because loading all commands takes longer than its work. */
+const quickCommands = new Map<string, () => Promise<AddCommand>>([
+  ['status', async () => (await import('./commands/status.js')).addStatus],
+  ['order', async () => (await import('./commands/order.js')).addOrder],
+  ['transfer', async () => (await import('./commands/transfer.js')).addTransfer],
+  ['verify', async () => (await import('./commands/verify.js')).addVerify],
+  ['transaction', async () => (await import('./commands/transaction.js')).addTransaction],
+  ['database', async () => (await import('./commands/database.js')).addDatabase],
+  ['members', async () => (await import('./commands/members.js')).addMembers],
+  ['process', async () => (await import('./commands/process.js')).addProcess],
+  ['fault', async () => (await import('./commands/fault.js')).addFault],
+  ['settings', async () => (await import('./commands/settings.js')).addSettings],
+  ['balance show', async () => (await import('./commands/balance.js')).addBalance],
+  ['balance set', async () => (await import('./commands/balance.js')).addBalance],
+]);
+
+/** The code cache calls this before it is written, so that it has the bytecode of all commands. */
+export const loadAll = async (): Promise<Command> => (await import('./all-commands.js')).newProgram();
+
+async function loadProgram([first = '', second]: readonly string[]): Promise<Command> {
+  const load = quickCommands.get(first) ?? quickCommands.get(`${first} ${second}`);
+  return load === undefined ? loadAll() : newProgramWith({ 'Commands:': [await load()] });
+}
 
 /** Runs a command line, `tristate` itself left out, and sets the exit code: 1 failure, 2 wrong usage. */
 export async function main(args: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', outliveReader);
   ignorePostgresVariables();
   try {
-    const program = newProgram();
+    const program = await loadProgram(args);
     await program.parseAsync(respellArguments(program, args), { from: 'user' });
   } catch (error) {
     process.exitCode = report(error, ownArguments(args).includes('--json'));
@@ -60,69 +54,6 @@ function ownArguments(args: readonly string[]): readonly string[] {
  */
 function outliveReader(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EPIPE') throw error;
-}
-
-/** The only job of `--watch` is to print, and it has no end of its own. */
-function endWatchWithReader(_program: Command, command: Command): void {
-  if (command.optsWithGlobals()['watch'] === true) process.stdout.on('error', () => process.exit());
-}
-
-/** The commands, under their headings in `--help`. */
-const commandGroups = {
-  'Run the shop:': [addUp, addDown, addStatus, addConsole, addForward, addStages, addEvolve, addRelease],
-  'Be a customer:': [addOrder, addTransfer],
-  'Look inside:': [addVerify, addTransaction, addDatabase, addMembers, addStore],
-  'Break and tune:': [addProcess, addFault, addSettings, addBalance],
-  'Measure and compare:': [addLoad, addLab, addRun, addEvolution],
-  'Keep the data:': [addBackup, addRestore, addAside, addMoveToVolumes],
-  'Set up:': [addDoctor, addSecrets],
-};
-
-const firstSteps = `Start here:
-  npx tristate up --detach       start the shop and its web console
-  npx tristate order --explain   place an order, and draw its messages
-  npx tristate lab               list the demonstrations
-`;
-
-const similarCommands = `
-load only sends requests, lab shows a prepared topic, and run answers the question of an experiment file.
-evolve takes your shop to a later stage, while evolution compares the stages in shops of its own.`;
-
-export function newProgram(): Command {
-  const program = new Command('tristate')
-    .description('A shop that shows what every remote call can end in: success, failure, timeout.')
-    .version(readVersion(), '-v, --version', 'print the version')
-    .showHelpAfterError('(--help lists commands and options)')
-    // `tristate lab` has options with the same names as those of each lab.
-    .enablePositionalOptions()
-    .addOption(
-      new Option(
-        kubeOption,
-        'shop in Kubernetes, as RELEASE or NAMESPACE/RELEASE, for forward, backup, restore, aside and each command with --url; needs kubectl',
-      ).env('TRISTATE_KUBE'),
-    )
-    .hook('preAction', refuseUnusedToken)
-    .hook('preAction', endWatchWithReader)
-    .hook('preAction', openRelease)
-    .exitOverride();
-  for (const [heading, commands] of Object.entries(commandGroups)) {
-    program.commandsGroup(heading);
-    for (const add of commands) add(program);
-  }
-  program.helpCommand(true).addHelpText('before', firstSteps).addHelpText('after', similarCommands);
-  acceptAnySpelling(program);
-  return program;
-}
-
-/** Without `--url`, the token comes from the state folder or from the cluster. */
-function refuseUnusedToken(_program: Command, command: Command): void {
-  const isTyped = [command, command.parent].some(
-    (one) => one?.getOptionValueSource('adminTokenFile') === 'cli',
-  );
-  if (isTyped && command.optsWithGlobals()['url'] === undefined)
-    command.error(
-      'error: --admin-token-file needs --url; a shop on this machine or of --kube has its own token',
-    );
 }
 
 function report(error: unknown, json: boolean): number {

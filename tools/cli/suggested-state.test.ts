@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { addStateToCommands } from '#input/state-in-commands.js';
-import { newProgram } from './main.js';
+import { newProgram } from './all-commands.js';
 import { newTempFolder } from '../../tests/support/run/temp-folder.js';
 import { runAtFakeShop } from './fake-shop-for-test.js';
 

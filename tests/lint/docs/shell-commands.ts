@@ -1,4 +1,4 @@
-import { newProgram } from '#cli/main.js';
+import { newProgram } from '#cli/all-commands.js';
 import { readCommands } from '../../support/manual-commands.js';
 
 const program = newProgram();

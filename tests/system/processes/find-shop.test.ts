@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 
 import { findShop } from '#cli/find-shop.js';
-import { newProgram } from '#cli/main.js';
+import { newProgram } from '#cli/all-commands.js';
 import { newTempFolder } from '../../support/run/temp-folder.js';
 
 const adminToken = 'the-admin-token';

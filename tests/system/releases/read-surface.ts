@@ -25,7 +25,7 @@ export const releases = [
 /** The public names of a built checkout, one in a line. */
 export async function readSurface(root: string): Promise<string[]> {
   const readJson = (file: string): unknown => JSON.parse(readFileSync(join(root, file), 'utf8'));
-  const { newProgram } = (await load(root, 'tools/cli/main.js')) as {
+  const { newProgram } = (await load(root, 'tools/cli/all-commands.js')) as {
     newProgram: () => Command;
   };
   const schema = readJson('charts/tristate/values.schema.json') as Schema;

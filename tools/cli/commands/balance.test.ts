@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { InvalidArgumentError } from 'commander';
-import { newProgram } from '../main.js';
+import { newProgram } from '../all-commands.js';
 import { addWeight, describeBalancing } from './balance.js';
 
 describe('balance', () => {

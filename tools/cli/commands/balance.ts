@@ -13,7 +13,6 @@ import { waitForStrategy, type Balancing, type BalancingChange } from '#client/b
 import { findShop } from '../find-shop.js';
 import { Failure } from '#client/failure.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
-import { addCompare } from './balance-compare.js';
 
 interface SetOptions extends ShopOptions {
   readonly grpc?: ClientStrategy;
@@ -22,7 +21,8 @@ interface SetOptions extends ShopOptions {
   readonly weight?: Record<string, number>;
 }
 
-export function addBalance(program: Command): void {
+/** @returns the command, to which `addCompare` adds a further subcommand */
+export function addBalance(program: Command): Command {
   const balance = program
     .command('balance')
     .description('show or change how nginx and the services choose an instance');
@@ -57,7 +57,7 @@ export function addBalance(program: Command): void {
       '\nExamples:\n  npx tristate balance set least-conn --grpc ewma\n  npx tristate balance set weighted --weight order-1=300 --weight order-2=100',
     )
     .action(set);
-  addCompare(balance);
+  return balance;
 }
 
 async function set(frontDoor: FrontDoorStrategy | undefined, options: SetOptions): Promise<void> {

@@ -35,7 +35,7 @@ export async function runBundled(importMeta, scriptPath, name) {
   const programs = {};
   runScript(programs, require, importMeta, (specifier) => import(specifier));
   const exports = await programs[name]();
-  if (unsaved !== undefined) await exports.loadAll?.();
+  if (unsaved !== undefined) await exports?.loadAll?.();
   // A service is ready by now. After a failed start, the cache would lack most functions.
   if (!process.exitCode) saveCodeCache();
   return exports;

@@ -7,7 +7,11 @@ function readingsOf(...counts: number[]) {
   return async () => {
     readings += 1;
     const pulse = { probes: counts[readings - 1] ?? counts.at(-1), readings };
-    return [{ name: 'inventory-1', pulse }, { name: 'order-1', pulse: {} }, { name: 'order-2', pulse: undefined }];
+    return [
+      { name: 'inventory-1', pulse },
+      { name: 'order-1', pulse: {} },
+      { name: 'order-2', pulse: undefined },
+    ];
   };
 }
 

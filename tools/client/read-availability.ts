@@ -22,7 +22,9 @@ export async function listAfterProbes(list: Processes['list']): ReturnType<Proce
   for (let pauseMs = probePollMs; ; pauseMs *= 2) {
     const isLast = performance.now() >= deadlineMs;
     const latest = await list();
-    const isProbing = latest.some(({ name, pulse }) => pulse?.probes !== undefined && pulse.probes === before.get(name));
+    const isProbing = latest.some(
+      ({ name, pulse }) => pulse?.probes !== undefined && pulse.probes === before.get(name),
+    );
     if (isLast || !isProbing) return latest;
     await delay(Math.max(0, Math.min(pauseMs, deadlineMs - performance.now())));
   }

@@ -111,7 +111,7 @@ export function describeMatrix(console: () => ConsoleUnderTest, { theme, languag
       `${stage}`,
     ]);
     expect(await dialog.locator('.step text').allTextContents()).toEqual(
-      course.marks.map(({ label }) => label),
+      course.marks.map(({ label, zh }) => (page.url().includes('lang=zh') ? zh : label)),
     );
     expect(await watched.inaccessibleElements()).toEqual([]);
     await dialog.getByRole('link').click();

@@ -101,14 +101,15 @@ function describeOwnTalk(console: () => ConsoleUnderTest): void {
         await page.locator('.grow .story .pain').waitFor();
         const address = new URL(page.url()).pathname;
         // The test decides how long the page, or only its slide, loads.
-        const held = name === 'speaker' ? /\/grow\/\d/ : /grow-screen-.*\.js/;
+        const held = name === 'speaker' ? /assets\/page-.*\.js/ : /grow-screen-.*\.js/;
         const loading = new Promise<Route>((resolve) => void page.route(held, resolve, { times: 1 }));
         const reloaded = page.reload({ waitUntil: 'commit' });
         const route = await loading;
-        if (name === 'projector') await reloaded;
+        await reloaded;
+        if (name === 'speaker')
+          await speaker.page.getByText('The projector shows').waitFor({ state: 'detached' });
         await (name === 'speaker' ? speaker.page : page).keyboard.press('PageDown');
         await route.continue();
-        await reloaded;
         await page.locator('.grow .scene.recorded').waitFor();
         expect(new URL(page.url()).pathname).toBe(address);
         expect(await speaker.page.locator('.now').innerText()).toContain('step 6 of 15');
@@ -119,7 +120,7 @@ function describeOwnTalk(console: () => ConsoleUnderTest): void {
   );
 
   it('turns one page for two presses that come before the next slide', async () => {
-    const speaker = await console().openPage('/talk?talk=growth&step=2&lang=en');
+    const speaker = await console().openPage('/talk?talk=growth&step=3&lang=en');
     try {
       const { page } = await speaker.openedWindow(() => speaker.page.locator('.talk > p button').click());
       await page.locator('.grow[data-state=done]').waitFor();
@@ -129,7 +130,7 @@ function describeOwnTalk(console: () => ConsoleUnderTest): void {
       await page.waitForURL(/grow\/2/);
       await page.keyboard.press('PageUp');
       await page.waitForURL(/grow\/1/);
-      expect(await speaker.page.locator('.now').innerText()).toContain('step 2 of 15');
+      expect(await speaker.page.locator('.now').innerText()).toContain('step 3 of 15');
     } finally {
       await speaker.close();
     }

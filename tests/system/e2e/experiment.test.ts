@@ -74,11 +74,12 @@ expect: [{ figure: double-charges, max: 0 }]`,
         expect(title?.en).toMatch(/^One purchase was charged twice, for €/);
         const keys = story.flatMap(({ idempotencyKey }) => idempotencyKey ?? []);
         expect(keys).toEqual([keys[0], `${keys[0]}.2`]);
-        expect(books.map(({ en }) => en)).toEqual(
-          orders.map(({ id }) =>
+        expect(books.map(({ en }) => en)).toEqual([
+          ...orders.map(({ id }) =>
             expect.stringMatching(`${id} \\(key .* is CONFIRMED.* Account: €[\\d.]+ debited. Stock: 1 taken`),
           ),
-        );
+          ...orders.map(({ id }) => `The messages of order ${id} report: Stock: taken, Money: paid.`),
+        ]);
         expect(orders.map(({ events, moments }) => [events[0]?.what.kind, moments[0]?.text])).toEqual(
           keys.map(() => ['began', expect.stringMatching(/^pause postgres/)]),
         );

@@ -97,7 +97,11 @@ function judgeActivity(activity: Activity, shop: Shop): Verdict {
     const owners = servicesWhere(declarations, ({ routes = [] }) => routes.some(matches));
     const verdicts = owners.filter((owner) => instancesOf(owner, shop).length > 0).map(judgeOwner);
     if (verdicts.length === 0) return judgeService('monolith', 'read', shop);
-    return verdicts.find(({ ability }) => ability === 'yes') ?? needsSome(verdicts);
+    if (!verdicts.some(({ ability }) => ability === 'yes')) return needsSome(verdicts);
+    // A request waits for its timeout at a silent service that is still in the traffic.
+    const silent = owners.flatMap((owner) => instancesOf(owner, shop)).filter(isSilent);
+    const waits = isWatched(shop) ? [] : silent.map((one) => newCause('slow', one.service, [one]));
+    return { ability: 'yes', causes: waits };
   };
   return needsSome(requestsOf[activity].paths.map(judgePath));
 }
@@ -126,10 +130,9 @@ function judgeService(service: string, access: Access, shop: Shop): Verdict {
   }
   if (service === 'coordinator' && running.every(({ pulse }) => pulse && pulse.term === undefined))
     return { ability: 'no', causes: [newCause('no-leader', service, running)] };
-  // Only the control plane takes a silent instance out of the traffic, and only nginx retries a refused connection.
-  const isWatched = shop.processes.some((one) => one.service === 'control-plane' && responds(one));
+  // Only nginx retries a refused connection.
   const harmful = describeAbsent(
-    instances.filter(({ state }) => (state === 'silent' ? !isWatched : shop.nginx === undefined)),
+    instances.filter(({ state }) => (state === 'silent' ? !isWatched(shop) : shop.nginx === undefined)),
   );
   return harmful.length === 0 ? data : needsAll([data, { ability: 'partly', causes: harmful }]);
 }
@@ -201,5 +204,11 @@ function findServers(processes: readonly ProcessReport[]): Part[] {
     return { name, state: (['responding', 'down'] as const).find((one) => states.includes(one)) ?? 'silent' };
   });
 }
+
+/** Only the control plane takes a silent instance out of the traffic. */
+const isWatched = ({ processes }: Shop): boolean =>
+  processes.some((one) => one.service === 'control-plane' && responds(one));
+
+const isSilent = ({ state }: Part): boolean => state === 'silent';
 
 const isPostgres = ({ name }: Part): boolean => /(^|-)postgres(-\d+)?$/.test(name);

@@ -110,6 +110,10 @@ describe('without traffic, the declared dependencies decide', () => {
     [{ down: ['search'] }, 'log-ins work, although search is down. Start search.'],
     [{ silent: ['redis'] }, 'log-ins work, although redis does not respond. Resume or reconnect redis.'],
     [{ down: ['control-plane'], silent: ['order-1'] }, 'Some orders may fail: order-1 does not respond'],
+    [
+      { silent: ['search', 'control-plane'] },
+      'Pages are slow: most responses of search are late. Orders and',
+    ],
     [{ pulses: { 'order-1': { overloaded: true } } }, 'Orders, pages and log-ins work.'],
     [
       { ...added, down: both('shipping') },
@@ -144,7 +148,12 @@ const atOrder = (counts) => ({ pulses: { 'order-1': { results: { orders: [tally(
 describe('with traffic, the results decide', () => {
   check([
     [orders(tally({ rejected: 20 })), 'No order is confirmed: nginx rejects requests to shed load.'],
-    [atOrder({ rejected: 20, served: 80 }), 'Some orders may fail: order rejects requests'],
+    [atOrder({ rejected: 20, served: 80 }), 'Some orders fail: order rejects requests'],
+    [atOrder({ rejected: 96, served: 4 }), 'Most orders fail: order rejects requests'],
+    [
+      { atNginx: { pages: [tally({ served: 9 })] }, silent: ['search', 'control-plane'] },
+      'Orders, pages and log-ins work, although',
+    ],
     [atOrder({ slow: 9 }), 'Orders are slow: most responses of order are late. Pages and log-ins work. Look'],
     [atOrder({ failed: 9 }), 'requests fail at order. Pages and log-ins work. Read the logs of order.'],
     [

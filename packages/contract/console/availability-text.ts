@@ -4,15 +4,17 @@ import {
   type Availability,
   type Cause,
   type CauseCode,
+  type FailedShare,
   type Part,
   type ToldAvailability,
 } from './availability.js';
 
+type State = Ability | FailedShare | 'slow';
 type Absence = Exclude<Part['state'], 'responding'>;
 
 interface AvailabilityWords {
   readonly activities: Readonly<Record<Activity, string>>;
-  readonly abilities: Readonly<Record<Ability | 'slow', (activities: string) => string>>;
+  readonly abilities: Readonly<Record<State, (activities: string) => string>>;
   /** An order without a confirmation has not always failed: it can be pending. */
   readonly noOrders: string;
   readonly stopped: (services: string) => string;
@@ -37,6 +39,8 @@ const english: AvailabilityWords = {
   activities: { orders: 'orders', pages: 'pages', logIns: 'log-ins' },
   abilities: {
     no: (what) => `${what} fail`,
+    most: (what) => `most ${what} fail`,
+    some: (what) => `some ${what} fail`,
     partly: (what) => `some ${what} may fail`,
     unknown: (what) => `it is unknown whether ${what} work`,
     slow: (what) => `${what} are slow`,
@@ -76,6 +80,8 @@ const chinese: AvailabilityWords = {
   activities: { orders: '下单', pages: '浏览', logIns: '登录' },
   abilities: {
     no: (what) => `无法${what}`,
+    most: (what) => `大多数${what}请求失败`,
+    some: (what) => `部分${what}请求失败`,
     partly: (what) => `部分${what}请求可能失败`,
     unknown: (what) => `不确定能否${what}`,
     slow: (what) => `${what}变慢`,
@@ -120,10 +126,13 @@ export function withText(availability: Availability): ToldAvailability {
 /** Says what customers can do now, why not more, and what an operator can do. The worst news comes first. */
 export function describeAvailability(availability: Availability, language: 'en' | 'zh'): string {
   const words = language === 'zh' ? chinese : english;
-  const { causes, stopped } = availability;
-  const stateOf = (activity: Activity): Ability | 'slow' =>
-    causes.some((one) => one.code === 'slow' && one.activity === activity) ? 'slow' : availability[activity];
-  const claim = (state: Ability | 'slow'): Claim[] => {
+  const { causes, stopped, failed } = availability;
+  const stateOf = (activity: Activity): State => {
+    if (availability[activity] === 'partly') return failed[activity] ?? 'partly';
+    const isSlow = causes.some((one) => one.code === 'slow' && one.activity === activity);
+    return isSlow ? 'slow' : availability[activity];
+  };
+  const claim = (state: State): Claim[] => {
     const told = activities.filter((activity) => stateOf(activity) === state);
     if (told.length === 0) return [];
     const what = words.and(told.map((activity) => words.activities[activity]));
@@ -132,7 +141,7 @@ export function describeAvailability(availability: Availability, language: 'en' 
   };
   const ofStopped = { text: words.stopped(words.and(stopped)), told: [], explain: words.because };
   const claims: Claim[] = [
-    ...(['no', 'partly', 'unknown', 'slow'] as const).flatMap(claim),
+    ...(['no', 'most', 'some', 'partly', 'unknown', 'slow'] as const).flatMap(claim),
     ...(stopped.length === 0 ? [] : [ofStopped]),
     ...claim('yes'),
   ];

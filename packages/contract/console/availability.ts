@@ -44,7 +44,12 @@ export interface Cause {
   readonly activity?: Activity;
 }
 
+/** The share of the recent requests that have failed. */
+export type FailedShare = 'some' | 'most';
+
 export interface Availability extends Readonly<Record<Activity, Ability>> {
+  /** Absent for an activity whose failures only follow from its parts. */
+  readonly failed: Readonly<Partial<Record<Activity, FailedShare | undefined>>>;
   /** The added services that cannot work, although no activity needs them. */
   readonly stopped: readonly string[];
   /** Empty while each part of the shop responds, and customers are served in time. */
@@ -63,6 +68,7 @@ export interface ProcessReport extends Part {
 /** An ability, and the causes that keep it below `yes`. */
 export interface Verdict {
   readonly ability: Ability;
+  readonly failed?: FailedShare;
   readonly causes: readonly Cause[];
 }
 
@@ -114,6 +120,7 @@ export function deriveAvailability(
     orders: verdicts.orders.ability,
     pages: verdicts.pages.ability,
     logIns: verdicts.logIns.ability,
+    failed: { orders: verdicts.orders.failed, pages: verdicts.pages.failed, logIns: verdicts.logIns.failed },
     stopped: expected.stopped,
     causes: [...limiting, ...(hasOutage && expected.stopped.length === 0 ? [] : expected.survived)],
   };
@@ -133,15 +140,21 @@ function judgeResults(
   const hasRecovered = troubleAgoMs > Math.max(recoveryMs, successAgoMs);
   if (!hasRecovered && troubles >= Math.max(minTroubles, minTroubleShare * (successes + troubles))) {
     const ability = successes === 0 && troubles >= fullSample ? 'no' : 'partly';
+    const failed = troubles > successes ? 'most' : 'some';
     // Requests that wait for a missing part fill the queues, so their rejection is only a consequence.
-    if (expected.ability !== 'yes') return { ability, causes: expected.causes };
+    if (expected.ability !== 'yes') return { ability, failed, causes: expected.causes };
     const isRejecting = 2 * countOf(sample, 'rejected') >= troubles;
-    return { ability, causes: isRejecting ? find('rejecting', 'rejected') : find('failing', 'failed') };
+    return {
+      ability,
+      failed,
+      causes: isRejecting ? find('rejecting', 'rejected') : find('failing', 'failed'),
+    };
   }
   // The successes of some customers say nothing about those on another shard, or about a page that is not cached.
   if (expected.ability === 'partly' || successes === 0) return expected;
   const isSlow = countOf(sample, 'slow') >= Math.max(minTroubles, successes / 2);
-  return { ability: 'yes', causes: [...expected.causes, ...(isSlow ? find('slow', 'slow') : [])] };
+  const missing = expected.causes.filter(({ code }) => code !== 'slow');
+  return { ability: 'yes', causes: [...missing, ...(isSlow ? find('slow', 'slow') : [])] };
 }
 
 /** Names the services whose instances have had the trouble themselves. Otherwise only nginx has had it. */

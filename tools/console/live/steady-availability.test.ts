@@ -45,10 +45,21 @@ test('a failover shows its outage and its end, and not the states between them',
   ]);
 });
 
+test('a failover of one second shows its outage if an order has failed in it', () => {
+  const promoted = { server: 'down', primary: 'postgres-2' };
+  expect(
+    show([{}, ...repeat(2, { server: 'down', primary: null, failed: 2 }), ...repeat(4, promoted)]),
+  ).toEqual([
+    working,
+    'No order is confirmed: the database has no primary. Pages and log-ins work. Start postgres-1.',
+    'Orders, pages and log-ins work, although postgres-1 is down. Start postgres-1.',
+  ]);
+});
+
 test('a short silence shows nothing', () => {
   expect(show([{}, ...repeat(3, { server: 'silent' }), {}])).toEqual([working]);
 });
 
 test('troubles that alternate do not leave the statement that everything works', () => {
-  expect(show(repeat(5, { failed: 50 }, { rejected: 50 })).at(-1)).toContain('No order is confirmed');
+  expect(show(repeat(2, { failed: 50 }, { rejected: 50 })).at(-1)).toContain('No order is confirmed');
 });

@@ -129,7 +129,7 @@ describe.each([1, 10])('the statement under load at stage %i', (stage) => {
 
   it.each([
     [['slow', '--by', '400ms'], /^Orders are slow: .* Look for a busy or delayed part/, 201],
-    [['fail'], /^(No order is confirmed|Some orders may fail): requests fail at /, 503],
+    [['fail'], /^(No order is confirmed|Most orders fail): requests fail at /, 503],
   ])('tells the fault %j from an overload', async (fault, text, status) => {
     const { truth } = used;
     const order = () => truth.whileSending('orders', 1, () => truth.says(text));
@@ -142,7 +142,7 @@ describe.each([1, 10])('the statement under load at stage %i', (stage) => {
   itIf(stage === 10)('says that nginx rejects a flood of which no instance learns', async () => {
     const { truth } = used;
     const flood = () =>
-      truth.whileSending('pages', 250, () => truth.says(/^Some pages may fail: nginx rejects/));
+      truth.whileSending('pages', 250, () => truth.says(/^(Some|Most) pages fail: nginx rejects/));
     expect(await withFault(['search'], ['slow', '--by', '2s'], flood)).toContain(503);
   });
 

@@ -8,11 +8,17 @@ import { language } from '../shell/language.js';
 const firstPollMs = 250;
 const maxPollMs = 2_000;
 
+interface OrderEffectsProps {
+  readonly gid: string;
+  /** Appears with the branches. */
+  readonly heading?: string | undefined;
+}
+
 /**
  * What each branch of an order has done. It follows the order until that has settled, because a paused service still
  * does its work after the customer has a rejection. Give it the order's id as its key.
  */
-export function OrderEffects({ gid }: { readonly gid: string }): JSX.Element {
+export function OrderEffects({ gid, heading }: OrderEffectsProps): JSX.Element {
   const effects = useSignal<ToldEffects | undefined>(undefined);
   useEffect(() => {
     let isShown = true;
@@ -27,12 +33,15 @@ export function OrderEffects({ gid }: { readonly gid: string }): JSX.Element {
     return () => (isShown = false);
   }, [gid]);
   return (
-    <ul class="order-effects">
-      {effects.value?.branches.map((branch, index) => (
-        <li key={index} data-state={branch.state}>
-          {branch[language.value]}
-        </li>
-      ))}
-    </ul>
+    <>
+      {effects.value && heading}{' '}
+      <ul class="order-effects">
+        {effects.value?.branches.map((branch, index) => (
+          <li key={index} data-state={branch.state}>
+            {branch[language.value]}
+          </li>
+        ))}
+      </ul>
+    </>
   );
 }

@@ -90,7 +90,7 @@ function Result({ order, isTimeout }: { readonly order: PageOrder; readonly isTi
       </p>
       {orderId !== undefined && recording === undefined && !(isTimeout && isResolved) && (
         <div class="branches">
-          {isTimeout && t.unseen} <OrderEffects key={orderId} gid={orderId} />
+          <OrderEffects key={orderId} gid={orderId} heading={isTimeout ? t.unseen : undefined} />
         </div>
       )}
       <footer>

@@ -176,7 +176,7 @@ export const { main } = await runBundled(import.meta, ${from(scriptPath)}, ${JSO
 function nameOnlyClasses(text) {
   if (!text.includes('__name=')) return text;
   const helper = /__name=\s*\(\s*(target\d*),\s*(value\d*)\)\s*=>/;
-  const isNamed = "$1.name===$2||!Object.hasOwn($1,'prototype')";
+  const isNamed = "!Object.hasOwn($1,'prototype')||$1.name===$2";
   if (!helper.test(text)) throw new Error('esbuild keeps names in another way: adapt this function');
   return text.replace(helper, `$&${isNamed}?$1:`);
 }

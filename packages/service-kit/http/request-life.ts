@@ -122,8 +122,10 @@ export class RequestLife {
     followEnd(reply.raw);
     reply.raw.once(endEvent, () => {
       const tookMs = performance.now() - beganAtMs;
-      if (isAnswered(reply.raw)) countAnswer(request, reply, metrics, tookMs);
+      const hasAnswer = isAnswered(reply.raw);
+      if (hasAnswer) countAnswer(request, reply, metrics, tookMs);
       if (endCustomerRequest === undefined) return;
+      if (hasAnswer) metrics.traffic.countResult?.(request, reply, tookMs);
       countOutcome(reply, metrics.traffic, endCustomerRequest);
       countCustomerResult(reply, metrics, tookMs);
     });

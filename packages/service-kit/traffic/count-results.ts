@@ -1,9 +1,18 @@
 import type { FastifyInstance } from 'fastify';
-import { activities, patternOf, problemCodeHeader } from '#contract/console/availability-results.js';
+import {
+  activities,
+  patternOf,
+  problemCodeHeader,
+  requestsOf,
+} from '#contract/console/availability-results.js';
 import { RecentResults } from './recent-results.js';
 import type { Traffic } from './traffic.js';
 
-const patterns = activities.map((activity) => ({ activity, pattern: new RegExp(patternOf(activity)) }));
+const patterns = activities.map((activity) => ({
+  activity,
+  method: requestsOf[activity].method,
+  pattern: new RegExp(patternOf(activity)),
+}));
 /** A problem has its code before any member with a customer's data. */
 const codeInProblem = /"code":"([\w-]{1,64})"/;
 
@@ -16,15 +25,16 @@ export function countResults(fastify: FastifyInstance, traffic: Traffic): void {
     if (code !== undefined) void reply.header(problemCodeHeader, code);
     next();
   });
-  fastify.addHook('onResponse', ({ method, url }, reply, next) => {
-    const line = `${method} ${url}`;
-    const activity = patterns.find(({ pattern }) => pattern.test(line))?.activity;
-    if (activity === undefined) return next();
-    const { statusCode: status, elapsedTime: tookMs } = reply;
+  // An `onResponse` hook would cost each request two more listeners.
+  traffic.countResult = ({ method, url }, reply, tookMs) => {
+    const activity = patterns.find(
+      (one) => one.method === method && one.pattern.test(`${method} ${url}`),
+    )?.activity;
+    if (activity === undefined) return;
+    const { statusCode: status } = reply;
     const code = status < 400 ? undefined : reply.getHeader(problemCodeHeader)?.toString();
     results.add(activity, { status, code, tookMs }, performance.now());
-    next();
-  });
+  };
   traffic.onPulse((pulse) => {
     pulse.results = results.read(performance.now());
   });

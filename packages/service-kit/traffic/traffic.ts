@@ -1,3 +1,4 @@
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { noLatencies, recordLatency } from '#contract/console/latencies.js';
 import {
   observerCorrelationId,
@@ -42,6 +43,8 @@ export class Traffic {
   term: number | undefined;
   /** Member of the store that is its leader, if this process observes the store. */
   storeLeader: string | undefined;
+  /** Gets each answered request of the public API, in a process that reports its customers' results. */
+  countResult: ((request: FastifyRequest, reply: FastifyReply, tookMs: number) => void) | undefined;
   private readonly pulseListeners: Array<(pulse: Pulse) => void> = [];
 
   /** Passes each reading of the counters to `listener`, which may add observations that only the console needs. */

@@ -44,7 +44,14 @@ it('repeats a pass on the present commit only with a new seed', () => {
     ran('b', 2, { commit }),
     ran('c', 1, { commit, outcome: 'failed' }),
   ];
-  expect(order([fixed('a'), seeded('b'), fixed('c')], ...attempts)).toEqual(['b', 'c']);
+  expect(order([fixed('a'), seeded('b'), fixed('c')], ...attempts)).toEqual(['c', 'b']);
+});
+
+it('begins with a failed harness, until its failed seed has passed', () => {
+  const harnesses = [fixed('c'), seeded('a')];
+  const attempts = [ran('a', 3, { outcome: 'failed', seed: 7 }), ran('a', 2, { seed: 8 })];
+  expect(order(harnesses, ...attempts)).toEqual(['a', 'c']);
+  expect(order(harnesses, ...attempts, ran('a', 1, { seed: 7 }))).toEqual(['c', 'a']);
 });
 
 it('does not count an interrupted attempt as a turn', () => {

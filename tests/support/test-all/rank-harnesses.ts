@@ -21,9 +21,24 @@ export interface Candidate extends ReturnType<typeof expectedTime> {
   readonly hasChanged: boolean;
 }
 
+/** Returns the oldest failure of a harness whose seed has not passed since. A pass with another seed proves nothing. */
+export function findOpenFailure(
+  { name, withSeed }: Harness,
+  attempts: readonly Attempt[],
+): Attempt | undefined {
+  const own = attempts.filter(({ unit }) => unit === name);
+  const mends = (later: Attempt, { seed }: Attempt): boolean =>
+    later.outcome === 'passed' && (withSeed === undefined || seed === undefined || later.seed === seed);
+  return own.find(
+    (attempt, index) =>
+      attempt.outcome === 'failed' && !own.slice(index).some((later) => mends(later, attempt)),
+  );
+}
+
 /**
- * Returns the harnesses that can still find something, with the most urgent first: those that have never run, and then
- * those that have waited longest. A harness without a seed is omitted once it has passed on the present commit.
+ * Returns the harnesses that can still find something, with the most urgent first: those with an open failure, those that
+ * have never run, and then those that have waited longest. A harness without a seed is omitted once it has passed on the
+ * present commit.
  */
 export function rankHarnesses(
   harnesses: readonly Harness[],
@@ -42,5 +57,9 @@ export function rankHarnesses(
     one.last === undefined
       ? Number.MAX_VALUE
       : (nowMs - one.last.startedAtMs) * (one.hasChanged ? weightOfChange : 1);
-  return candidates.toSorted((one, other) => urgencyOf(other) - urgencyOf(one));
+  const hasFailed = ({ harness }: Candidate): number =>
+    Number(findOpenFailure(harness, attempts) !== undefined);
+  return candidates.toSorted(
+    (one, other) => hasFailed(other) - hasFailed(one) || urgencyOf(other) - urgencyOf(one),
+  );
 }

@@ -29,6 +29,7 @@ it('continues after a failure, and prints the command that repeats it with the s
   expect(first).toEqual(result(1, ['seeded', 'a', 'b'], /test:search -- a --once\n1 passed, 2 failed/));
   const [, args, seed] = /npm run test:search -- (seeded --seed (\d+))/.exec(first.text);
   expect(first.text).toContain(`seed ${seed} ${seed}\n`);
+  expect(await search(scripts, 'seeded')).toEqual(result(1, ['seeded'], `seed ${seed} ${seed}\n`));
   expect(await search(scripts, ...args.split(' '))).toEqual(result(1, ['seeded'], `seed ${seed} ${seed}\n`));
 });
 

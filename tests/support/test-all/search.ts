@@ -6,7 +6,7 @@ import { refuseOptionsOfNpm } from '#cli/options-of-npm.js';
 import { alignColumns } from '#rendering/text-table.js';
 import { runProgram } from '../run-program.js';
 import { listHarnesses, type Harness } from './harnesses.js';
-import { rankHarnesses, type Candidate } from './rank-harnesses.js';
+import { findOpenFailure, rankHarnesses, type Candidate } from './rank-harnesses.js';
 import { listChangesSince, readAttempts, readCommit, resultsFolder, type Attempt } from './results.js';
 import { runAlone } from './run-alone.js';
 import { runUnit } from './run-unit.js';
@@ -63,7 +63,9 @@ export async function main(
         const choose = once || seed !== undefined ? eachOnce(harnesses) : withinBudget(harnesses, minutes);
         const attempts: Attempt[] = [];
         for (let next = choose(attempts); next && !interruption.aborted; next = choose(attempts)) {
-          const attempt = await runUnit(toUnit(next, seed ?? randomInt(1, maxSeed)), interruption);
+          const nextSeed =
+            seed ?? findOpenFailure(next, readAttempts().attempts)?.seed ?? randomInt(1, maxSeed);
+          const attempt = await runUnit(toUnit(next, nextSeed), interruption);
           if (attempt.outcome === 'failed') console.log(`Repeat it: ${repeatCommand(attempt)}`);
           attempts.push(attempt);
         }

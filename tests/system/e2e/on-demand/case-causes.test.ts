@@ -10,7 +10,8 @@ const { run } = useExperiments();
 const folder = path.join(repository, 'experiments');
 const read = (name) => parse(readFileSync(path.join(folder, `${name}.yaml`), 'utf8'));
 
-const twoKeys = /^Cause: the customer repeated .* took the keys (\S+) and \1\.\d for different orders\.$/;
+const twoKeys =
+  /^Cause: the customer repeated .* took the keys ([\w-]+)(?: and \1\.\d|\.\d and \1) for different orders\.$/;
 const replica = /^Cause: the read was answered from the replica postgres-\d/;
 const lostCommit =
   /the failover at [\d.]+ s made \S*postgres-\d the primary, which had not received the commit/;

@@ -81,7 +81,7 @@ function describeThreeOutcomes(language: keyof typeof words) {
   it('confirms an order of two mugs', async () => {
     await talk.pressRemotely();
     await shown('[data-outcome=success]');
-    expect(await textOf('[data-outcome=success]')).toMatch(/2 × (Blue Mug|蓝色马克杯)[.，]/);
+    expect(await textOf('[data-outcome=success]')).toMatch(/2 × (Blue Mug|蓝色马克杯)[,，]/);
     expect(await orders()).toEqual({ CONFIRMED: 1, REJECTED: 0 });
   });
 

@@ -36,9 +36,8 @@ export function findOpenFailure(
 }
 
 /**
- * Returns the harnesses that can still find something, with the most urgent first: those with an open failure, those that
- * have never run, and then those that have waited longest. A harness without a seed is omitted once it has passed on the
- * present commit.
+ * Returns the harnesses that can still find something. Harnesses with an open failure come first, then harnesses that have
+ * never run, and then the rest by their wait. A harness without a seed is omitted once it has passed on the present commit.
  */
 export function rankHarnesses(
   harnesses: readonly Harness[],

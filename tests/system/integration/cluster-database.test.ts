@@ -56,6 +56,7 @@ describe('the database of a process', () => {
   afterEach(async () => {
     // Restores the state for the next test.
     await lease.hold(cluster.record.primary, { epoch: cluster.record.epoch });
+    await until('the mode is reset', () => database.members.synchronous === 'none');
     await database.untilWritable();
   });
   afterAll(async () => {
@@ -69,11 +70,22 @@ describe('the database of a process', () => {
   /** Ignores a paused server, which may still execute statements after its pause. */
   const texts = async (): Promise<string[]> =>
     (await database.run(all, [])).flatMap(({ text }) => (text.startsWith('late') ? [] : [text]));
-  const synchronize = (names: string): Promise<unknown> =>
-    cluster.at('postgres-1', async (client) => {
+  const untilTrue = (what: string, condition: string): Promise<true> =>
+    waitUntil(what, deadlineMs, async () => {
+      const { rows } = await cluster.at('postgres-1', (client) => client.query(`SELECT WHERE ${condition}`));
+      return rows.length > 0 ? true : undefined;
+    });
+  /** Each process of the server reloads by itself. A commit would wait in vain for a WAL sender that has not reloaded. */
+  const synchronize = async (names: string): Promise<void> => {
+    await cluster.at('postgres-1', async (client) => {
       await client.query(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
       await client.query('SELECT pg_reload_conf()');
     });
+    await untilTrue(
+      'the WAL senders have reloaded',
+      `NOT EXISTS (SELECT FROM pg_stat_replication WHERE (sync_priority > 0) <> ${names === '*'})`,
+    );
+  };
   const replica = (name: string): Promise<Replica> =>
     waitUntil(`${name} can be read`, deadlineMs, () =>
       Promise.resolve(database.members.replicas().find((one) => one.name === name)),
@@ -297,6 +309,11 @@ describe('the database of a process', () => {
       await lease.hold('postgres-1', { synchronous: 'flush', synchronousReplicas: 1 });
       await until('the mode is known', () => database.members.synchronous === 'flush');
       await database.run(add('old'), []);
+      // An empty write confirms only the rows below the oldest running transaction, such as the neighbour's refresh.
+      await untilTrue(
+        'all earlier transactions have ended',
+        'pg_snapshot_xmin(pg_current_snapshot()) = pg_snapshot_xmax(pg_current_snapshot())',
+      );
       expect(await database.run(find('old'), [])).toHaveLength(1);
       await synchronize('nobody');
       await waitUntil('commits wait', deadlineMs, async () =>

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { closingLine, skippedLines } from './closing-line.js';
+import { root } from '#bootstrap/shared/folders.mjs';
+import { closingLine, failedLines, skippedLines } from './closing-line.js';
 
 const none = {
   numPassedTests: 0,
@@ -33,4 +34,19 @@ it('names a skipped test, unless -t has omitted it', () => {
   ];
   expect(skippedLines([{ testResults }], 'RUN-01')).toEqual(['Skipped: run-01 needs root']);
   expect(skippedLines([{ testResults }])).toHaveLength(2);
+});
+
+it('names each failed test, and a suite that failed to load', () => {
+  const testResults = [
+    { fullName: 'a shop starts', status: 'passed' },
+    { fullName: 'a shop stops', status: 'failed' },
+  ];
+  const suites = [
+    { testFilePath: `${root}/tests/shop.test.ts`, testResults },
+    { testFilePath: `${root}/tests/broken.test.ts`, testExecError: {}, testResults: [] },
+  ];
+  expect(failedLines(suites)).toEqual([
+    'Failed: tests/shop.test.ts: a shop stops',
+    'Failed: tests/broken.test.ts',
+  ]);
 });

@@ -5,6 +5,7 @@ import { readStarts } from './start-times.js';
 
 interface SuiteResult {
   testFilePath: string;
+  testExecError?: unknown;
   perfStats: { runtime: number };
   testResults: { fullName: string; status: string; duration?: number | null }[];
 }
@@ -42,6 +43,7 @@ export default class ClosingLine {
       ...listed('Slowest starts of shops and servers:', starts),
       ...listed('Slowest tests:', testTimes(results.testResults)),
       ...skippedLines(results.testResults, this.config.testNamePattern),
+      ...failedLines(results.testResults),
       closingLine(results),
     ];
     // Jest prints its summary in the last reporter, so this waits for the exit. Both write to stderr.
@@ -64,6 +66,15 @@ export function skippedLines(suites: readonly SuiteResult[], testNamePattern = '
     .flatMap((suite) => suite.testResults)
     .filter(({ status, fullName }) => !['passed', 'failed'].includes(status) && selected.test(fullName))
     .map(({ fullName }) => `Skipped: ${fullName}`);
+}
+
+/** Names the failed tests, and the suites that failed outside their tests. `.ci/run` repeats these lines at its end. */
+export function failedLines(suites: readonly SuiteResult[]): string[] {
+  return suites.flatMap(({ testFilePath, testExecError, testResults }) => {
+    const suite = `Failed: ${path.relative(root, testFilePath)}`;
+    const failed = testResults.filter(({ status }) => status === 'failed');
+    return [...(testExecError ? [suite] : []), ...failed.map(({ fullName }) => `${suite}: ${fullName}`)];
+  });
 }
 
 export interface Time {

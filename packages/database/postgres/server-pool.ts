@@ -159,9 +159,6 @@ export class ServerPool {
     leaseDeadline: LeaseDeadline,
   ): Promise<T> {
     const client = await this.acquire();
-    // The first statements of a session, such as BEGIN and its successor, go to the server in one packet.
-    socketOf(client).cork();
-    process.nextTick(() => socketOf(client).uncork());
     const lent = new LentConnection(client, (mustClose) => {
       this.unconfirmed.delete(client);
       client.release(mustClose);
@@ -245,14 +242,22 @@ export class ServerPool {
   }
 
   private sessionOf(client: pg.PoolClient, lent: LentConnection, leaseDeadline: LeaseDeadline): Session {
+    // Statements that are sent together, such as BEGIN and its successor, go to the server in one packet.
+    const socket = socketOf(client);
+    const holdPacket = (): void => {
+      socket.cork();
+      process.nextTick(() => socket.uncork());
+    };
     return {
       run: async <Row>(statement: Statement<Row>, values: readonly unknown[]) => {
+        holdPacket();
         const { name, text } = statement;
         const config = { name, text, values: [...values] };
         const { rows } = await this.measured(name, leaseDeadline, () => lent.query(config), client);
         return rows as Row[];
       },
       command: async (text) => {
+        holdPacket();
         try {
           const { command } = await lent.query(text);
           this.checkAnswer(client, leaseDeadline);

@@ -1,5 +1,6 @@
 import { policyOf } from '#database/layout-policy.js';
 import { Problem } from '#contract/errors/problem.js';
+import type { Sql } from '#database/postgres/sql.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
 import { invalidPayloadCode } from '#protocols/commit/messages.js';
 import { committedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
@@ -32,6 +33,7 @@ import { BranchRepairs } from './branch-repairs.js';
 import { LostWork } from './fence.js';
 import type { Handlers } from './handlers.js';
 import { PreparedTransactions } from './prepared-transactions.js';
+import { SerialBatches } from './serial-batches.js';
 import { ThreePhaseBranches } from './three-phase-branches.js';
 import { TwoPhaseBranches } from './two-phase-branches.js';
 import { VoteTurns } from './vote-turns.js';
@@ -49,6 +51,9 @@ interface InBatch<Result> {
 }
 
 type Queue<Item, Result> = Pick<BatchQueue<Item, InBatch<Result>>, 'add'>;
+
+/** Runs a statement once a connection is free for it. */
+type UseConnection = <Result>(statement: () => Promise<Result>) => Promise<Result>;
 
 /** The queues in which the branches of one action wait to be executed in batches. */
 interface HandlerQueues {
@@ -225,18 +230,18 @@ export class BranchExecutor {
     if (known !== undefined) return known;
     const { database, work, votes, prepared, threePhase } = this;
     // Only a handler with a sibling can wait for a transaction that needs a further connection here.
-    const use = <Result>(how: 'use' | 'useUrgently', statement: () => Promise<Result>): Promise<Result> =>
-      this.handlers.hasSibling(handler)
-        ? votes.longWaits[how](() => work[how](statement))
-        : work[how](statement);
+    const useIn =
+      (how: 'use' | 'useUrgently'): UseConnection =>
+      (statement) =>
+        this.handlers.hasSibling(handler)
+          ? votes.longWaits[how](() => work[how](statement))
+          : work[how](statement);
     const queues: HandlerQueues = {
-      apply: this.newQueue(handler, (branches) => use('use', () => handler.apply(database, branches))),
-      try: this.newQueue(handler, (branches) => use('use', () => handler.try(database, branches))),
+      apply: this.newQueue(handler, useIn('use'), (sql, branches) => handler.apply(sql, branches)),
+      try: this.newQueue(handler, useIn('use'), (sql, branches) => handler.try(sql, branches)),
       // It may wait for a row of a prepared transaction, so it must leave the reserved connections to its decision.
-      confirm: this.newQueue(handler, (branches) =>
-        use('useUrgently', () => handler.confirm(database, branches)),
-      ),
-      cancel: this.newQueue(handler, (branches) => use('use', () => handler.cancel(database, branches))),
+      confirm: this.newQueue(handler, useIn('useUrgently'), (sql, keys) => handler.confirm(sql, keys)),
+      cancel: this.newQueue(handler, useIn('use'), (sql, keys) => handler.cancel(sql, keys)),
       twoPhase: new TwoPhaseBranches({ database, handler, prepared, threePhase, work, votes }),
     };
     this.queues.set(handler, queues);
@@ -244,28 +249,43 @@ export class BranchExecutor {
   }
 
   private newQueue<Item, Result>(
-    handler: BranchHandler,
-    work: (items: readonly Item[]) => Promise<readonly Result[]>,
+    { runs }: BranchHandler,
+    use: UseConnection,
+    work: (sql: Sql, items: readonly Item[]) => Promise<readonly Result[]>,
   ): Queue<Item, Result> {
-    if (handler.runsAlone === true)
-      return { add: async (item) => ({ result: await only(work([item])), batchSize: 1 }) };
+    const { database, clock } = this;
+    if (runs === 'alone')
+      return {
+        add: async (item) => ({ result: await only(use(() => work(database, [item]))), batchSize: 1 }),
+      };
+    const serial = runs === 'serially' ? new SerialBatches(database, clock) : undefined;
+    const run = (items: readonly Item[]): Promise<readonly Result[]> =>
+      serial?.run(items.length, (sql) => work(sql, items)) ?? work(database, items);
     return new BatchQueue(
-      async (items) => (await work(items)).map((result) => ({ result, batchSize: items.length })),
+      async (items) => (await use(() => run(items))).map((result) => ({ result, batchSize: items.length })),
       {
-        clock: this.clock,
-        maxItems: maxBranches,
+        clock,
+        get maxItems(): number {
+          return serial?.maxSize ?? maxBranches;
+        },
+        startsWhenFull: serial !== undefined,
         maxConcurrent: this.maxWorking,
-        divide: (error, size) => this.divide(error, size),
+        divide: (error, size) => this.divide(error, size, serial !== undefined),
       },
     );
   }
 
-  private divide(error: unknown, size: number): readonly (readonly number[])[] | undefined {
-    // A Problem means that the database is unavailable, and that the outcome may be unknown.
-    if (error instanceof Problem) return undefined;
+  private divide(
+    error: unknown,
+    size: number,
+    isSerial: boolean,
+  ): readonly (readonly number[])[] | undefined {
+    // A Problem means that the database is unavailable, and that the outcome may be unknown. But the business SQL of a
+    // single branch can throw a Problem too.
+    if (error instanceof Problem && !isSerial) return undefined;
     this.divided(error, size);
     // Halves would each wait for the locked row again, and delay all others.
-    return hasSqlState(error, sqlState.lockNotAvailable) ? allAlone(size) : inHalves(size);
+    return isSerial || hasSqlState(error, sqlState.lockNotAvailable) ? allAlone(size) : inHalves(size);
   }
 }
 

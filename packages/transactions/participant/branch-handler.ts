@@ -83,10 +83,10 @@ export interface BranchHandler<Payload = unknown> {
    */
   readonly isFinal?: true;
   /**
-   * True if running this action's branches in batches would be no faster than running them separately. Each branch then
-   * runs alone, on its own database connection.
+   * Set by `defineHandler`, whose business SQL handles one branch at a time. `serially`: the branches of a batch share a
+   * database transaction. `alone`: there are no batches.
    */
-  readonly runsAlone?: true;
+  readonly runs?: 'serially' | 'alone';
   /** Does the work, unless the fence shows that it was done, rejected or cancelled. */
   apply(sql: Sql, branches: readonly BranchWork<Payload>[]): Promise<readonly ApplyResult[]>;
   /** Reserves the resources of the work, under the same conditions. */

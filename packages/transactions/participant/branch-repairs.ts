@@ -130,7 +130,7 @@ export class BranchRepairs {
       await sql.command('SET CONSTRAINTS ALL DEFERRED');
       const { difference } = await inspect(sql, handler, goal);
       // The business SQL of `defineHandler` may itself have the bug that caused the damage.
-      const ranBusinessSql = handler.runsAlone === true && found.difference !== undefined;
+      const ranBusinessSql = handler.runs !== undefined && found.difference !== undefined;
       const isWrong =
         difference !== undefined || (ranBusinessSql && (await this.findDoubts(sql, found)).length > 0);
       return isWrong ? impossible('the stable version would leave wrong books') : {};

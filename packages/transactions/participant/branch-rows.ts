@@ -1,11 +1,11 @@
 import { anyRow, type Sql } from '#database/postgres/sql.js';
 import type { BranchKey, BranchWork, Change, FenceState } from './branch-handler.js';
-import { toFenceState, type FenceRow } from './fence.js';
+import { keysOf, toFenceState, type FenceRow } from './fence.js';
 
 const ofBranch = 'gid = $1 AND branch = $2';
 
 /**
- * The rows of a single branch: its fence, and its entry in the table `branches`. The entry exists while the work is
+ * The rows of a branch: its fence, and its entry in the table `branches`. The entry exists while the work is
  * reserved or done, and keeps the payload for decisions.
  */
 export class BranchRows<Payload> {
@@ -19,12 +19,22 @@ export class BranchRows<Payload> {
     this.reservations = `(SELECT * FROM ${schema}.branches WHERE is_tried AND action = '${action}') AS tried`;
   }
 
-  /** False if the branch has a fence. Waits for a transaction that is about to write one. */
-  async insertFence(sql: Sql, key: BranchKey, state: FenceState['state']): Promise<boolean> {
+  /** Returns the branches that had no fence. Waits for a transaction that is about to write the same fence. */
+  async insertFences<Key extends BranchKey>(
+    sql: Sql,
+    keys: readonly Key[],
+    state: FenceState['state'],
+  ): Promise<Set<Key | undefined>> {
     const text = `
-      INSERT INTO ${this.schema}.fence (gid, branch, state) VALUES ($1, $2, $3)
-      ON CONFLICT DO NOTHING RETURNING ${this.schema}.require_unretired(gid)`;
-    return (await this.run(sql, 'insert-fence', text, key, [state])).length === 1;
+      WITH asked AS (SELECT * FROM unnest($1::uuid[], $2::smallint[]) WITH ORDINALITY AS asked (gid, branch, place)),
+      fenced AS (
+        INSERT INTO ${this.schema}.fence (gid, branch, state) SELECT gid, branch, $3 FROM asked ORDER BY gid, branch
+        ON CONFLICT DO NOTHING RETURNING gid, branch, ${this.schema}.require_unretired(gid)
+      )
+      SELECT min(place) AS place FROM fenced JOIN asked USING (gid, branch) GROUP BY gid, branch`;
+    const statement = { name: `${this.schema}-insert-fence`, text, hasWritten: anyRow };
+    const rows = await sql.run<{ place: number }>(statement, [...keysOf(keys), state]);
+    return new Set(rows.map(({ place }) => keys[place - 1]));
   }
 
   async lockFence(sql: Sql, key: BranchKey): Promise<FenceState | undefined> {
@@ -39,9 +49,18 @@ export class BranchRows<Payload> {
     return { fence, fresh: true };
   }
 
-  async book(sql: Sql, work: BranchWork<Payload>, isTried: boolean): Promise<void> {
-    const text = `INSERT INTO ${this.schema}.branches (gid, branch, action, payload, is_tried) VALUES ($1, $2, $3, $4, $5)`;
-    await this.run(sql, 'book-branch', text, work, [this.action, JSON.stringify(work.payload), isTried]);
+  async book(sql: Sql, works: readonly BranchWork<Payload>[], isTried: boolean): Promise<void> {
+    if (works.length === 0) return;
+    const text = `
+      INSERT INTO ${this.schema}.branches (gid, branch, action, payload, is_tried)
+      SELECT gid, branch, $4, payload, $5 FROM unnest($1::uuid[], $2::smallint[], $3::jsonb[]) AS work (gid, branch, payload)`;
+    const payloads = works.map(({ payload }) => JSON.stringify(payload));
+    await sql.run({ name: `${this.schema}-book-branch`, text }, [
+      ...keysOf(works),
+      payloads,
+      this.action,
+      isTried,
+    ]);
   }
 
   async find(

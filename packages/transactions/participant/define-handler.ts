@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Sql } from '#database/postgres/sql.js';
 import type { Action } from '../branches/branch.js';
-import type { BranchDatabase } from './branch-database.js';
 import {
   applyResultOf,
   type ApplyResult,
@@ -16,11 +15,13 @@ import {
 import { undoneCode } from './branch-message.js';
 import { BranchRows } from './branch-rows.js';
 import { Fence } from './fence.js';
+import { inTransaction } from './serial-batches.js';
 import { ThreePhaseMarkers } from './three-phase-markers.js';
 
 /**
  * Business SQL for one step of a branch. It runs in a transaction together with the fence, so it has an effect at most
  * once. If it throws, it has none, and the coordinator repeats its message. It must have no effect outside of `sql`.
+ * Under load, the steps of several branches run one after the other in one transaction.
  */
 export type Step<Payload> = (sql: Sql, payload: Payload, key: BranchKey) => Promise<unknown>;
 
@@ -40,6 +41,8 @@ export interface HandlerDefinition<Payload> {
     /** Releases the reservation. */
     readonly cancel: Step<Payload>;
   };
+  /** Gives each step a database transaction of its own, also under load. */
+  readonly runsAlone?: boolean;
   /** Called after a change is visible to other transactions, for example to invalidate a cache. It must not throw. */
   readonly changed?: (payload: Payload) => void;
   /** Returns a sentence for each row of this payload that the recorded branches do not explain. A repair then refuses. */
@@ -62,12 +65,12 @@ export function defineHandler<Payload>(definition: HandlerDefinition<Payload>): 
   return {
     action,
     schema,
-    runsAlone: true,
+    runs: definition.runsAlone === true ? 'alone' : 'serially',
     reservations: steps.rows.reservations,
-    apply: eachOf((sql, branch) => steps.begin(sql, branch, 'applied')),
-    try: eachOf((sql, branch) => steps.begin(sql, branch, 'tried')),
-    confirm: eachOf((sql, key) => steps.confirm(sql, key)),
-    cancel: eachOf((sql, key) => steps.cancel(sql, key)),
+    apply: (sql, branches) => inTransaction(sql, (own) => steps.begin(own, branches, 'applied')),
+    try: (sql, branches) => inTransaction(sql, (own) => steps.begin(own, branches, 'tried')),
+    confirm: (sql, keys) => inTransaction(sql, (own) => inTurn(keys, (key) => steps.confirm(own, key))),
+    cancel: (sql, keys) => inTransaction(sql, (own) => inTurn(keys, (key) => steps.cancel(own, key))),
     redo: (sql, branch) => inTransaction(sql, (own) => steps.redo(own, branch)),
     undo: (sql, key) => inTransaction(sql, (own) => steps.undo(own, key)),
     inspect: (sql, goal) => steps.inspect(sql, goal),
@@ -95,13 +98,22 @@ class FencedSteps<Payload> {
     this.tcc = tcc ?? { try: apply, confirm: () => Promise.resolve(), cancel: compensate };
   }
 
-  async begin(sql: Sql, branch: BranchWork<Payload>, state: 'applied' | 'tried'): Promise<ApplyResult> {
-    if (!(await this.rows.insertFence(sql, branch, state)))
-      return applyResultOf(await this.fence.find(sql, branch));
-    const result = await this.work(sql, branch, state);
-    if (result.result === 'refused')
-      await this.rows.setFence(sql, branch, { state: 'refused', code: result.code });
-    return result;
+  async begin(
+    sql: Sql,
+    branches: readonly BranchWork<Payload>[],
+    state: 'applied' | 'tried',
+  ): Promise<ApplyResult[]> {
+    const fresh = await this.rows.insertFences(sql, branches, state);
+    const done: BranchWork<Payload>[] = [];
+    const results = await inTurn(branches, async (branch) => {
+      if (!fresh.has(branch)) return applyResultOf(await this.fence.find(sql, branch));
+      const result = await this.work(sql, branch, state);
+      if (result.result === 'applied') done.push(branch);
+      else await this.rows.setFence(sql, branch, { state: 'refused', code: result.code });
+      return result;
+    });
+    await this.rows.book(sql, done, state === 'tried');
+    return results;
   }
 
   async confirm(sql: Sql, key: BranchKey): Promise<Change> {
@@ -125,7 +137,9 @@ class FencedSteps<Payload> {
     if (fence?.state !== 'cancelled' || !(await this.markers.isAborted(sql, branch)))
       return applyResultOf(fence);
     const result = await this.work(sql, branch, 'applied');
-    if (result.result === 'applied') await this.rows.setFence(sql, branch, { state: 'applied' });
+    if (result.result === 'refused') return result;
+    await this.rows.book(sql, [branch], false);
+    await this.rows.setFence(sql, branch, { state: 'applied' });
     return result;
   }
 
@@ -179,6 +193,7 @@ class FencedSteps<Payload> {
     if (!goal.isWanted) return undefined;
     const result = await this.work(sql, goal, 'applied');
     if (result.result === 'refused') return result.code;
+    await this.rows.book(sql, [goal], false);
     if (row !== undefined && !this.isSame(row.payload, goal.payload))
       await this.rows.noteCorrection(sql, goal, row.payload);
     return undefined;
@@ -193,13 +208,15 @@ class FencedSteps<Payload> {
 
   private async work(sql: Sql, work: BranchWork<Payload>, state: 'applied' | 'tried'): Promise<ApplyResult> {
     const { payload, gid, branch } = work;
-    await sql.run(saveWork, []);
-    const result = await (state === 'tried' ? this.tcc.try : this.steps.apply)(sql, payload, { gid, branch });
+    const step = state === 'tried' ? this.tcc.try : this.steps.apply;
+    const [, result] = await Promise.all([
+      sql.run(saveWork, []),
+      Promise.try(step, sql, payload, { gid, branch }),
+    ]);
     if (result instanceof Refusal) {
       await sql.run(dropWork, []);
       return { result: 'refused', code: result.code };
     }
-    await this.rows.book(sql, work, state === 'tried');
     return { result: 'applied', fresh: true };
   }
 
@@ -222,25 +239,11 @@ class FencedSteps<Payload> {
   }
 }
 
-function eachOf<Item, Result>(
-  run: (sql: Sql, item: Item) => Promise<Result>,
-): (sql: Sql, items: readonly Item[]) => Promise<Result[]> {
-  return async (sql, items) => {
-    const results: Result[] = [];
-    for (const item of items) results.push(await inTransaction(sql, (own) => run(own, item)));
-    return results;
-  };
-}
-
-/** A pool gives the work a transaction of its own. A session is in its caller's transaction already. */
-function inTransaction<Result>(
-  sql: Sql | BranchDatabase,
-  work: (sql: Sql) => Promise<Result>,
-): Promise<Result> {
-  if (!('session' in sql)) return work(sql);
-  return sql.session(async (session) => {
-    const [, result] = await Promise.all([session.command('BEGIN'), work(session)]);
-    await session.command('COMMIT');
-    return result;
-  });
+async function inTurn<Item, Result>(
+  items: readonly Item[],
+  run: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) results.push(await run(item));
+  return results;
 }

@@ -168,7 +168,7 @@ function hasDoneWork(rows: readonly BatchRow[]): boolean {
   return rows.some(({ state }) => state === 'applied' || state === 'tried');
 }
 
-function keysOf(branches: readonly BranchKey[]): unknown[] {
+export function keysOf(branches: readonly BranchKey[]): unknown[] {
   return [branches.map(({ gid }) => gid), branches.map(({ branch }) => branch)];
 }
 

@@ -67,7 +67,9 @@ function findOwnBranches(
 
 /** Some branches are found by their number, so a repair would repeat work that is recorded under a wrong number. */
 async function findStrayWork(sql: Sql, branches: RehearsalStep['branches']): Promise<string[]> {
-  const found = branches.find(({ handler, goal }) => handler.runsAlone || goal.initiator !== undefined);
+  const found = branches.find(
+    ({ handler, goal }) => handler.runs !== undefined || goal.initiator !== undefined,
+  );
   if (found === undefined) return [];
   const text = `
     SELECT branch FROM ${found.handler.schema}.fence

@@ -16,6 +16,8 @@ const patienceFactor = 4;
 export interface BatchQueueOptions {
   /** Maximum number of items in a batch, so that a large batch does not delay its first item for long. */
   readonly maxItems: number;
+  /** True if a full batch starts at once, beside the running batch. */
+  readonly startsWhenFull?: boolean;
   /** Maximum number of batches in flight. */
   readonly maxConcurrent: number;
   /**
@@ -74,13 +76,15 @@ export class BatchQueue<Item, Result> {
     this.isStartPlanned = true;
     this.clock.soon(() => {
       this.isStartPlanned = false;
-      if (this.canStart()) void this.start();
+      while (this.canStart()) void this.start();
     });
   }
 
   private canStart(): boolean {
+    const { waiting, options } = this;
+    if (waiting.length === 0 || this.inFlight >= options.maxConcurrent) return false;
     return (
-      this.waiting.length > 0 && this.current === undefined && this.inFlight < this.options.maxConcurrent
+      this.current === undefined || (options.startsWhenFull === true && waiting.length >= options.maxItems)
     );
   }
 

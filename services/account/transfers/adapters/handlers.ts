@@ -40,6 +40,8 @@ const findUnexplained = (sql: Sql, { accountId }: Movement): Promise<string[]> =
 export const withdraw = defineHandler({
   action: withdrawAction,
   schema: 'account',
+  // A batch would lock accounts in the order of arrival, and deadlock with the debits of orders.
+  runsAlone: true,
   apply: ifCovered(subtract),
   compensate: add,
   tcc: { try: ifCovered(hold), confirm: takeHeld, cancel: release },
@@ -85,6 +87,7 @@ const nothing: Step<Movement> = () => Promise.resolve();
 export const deposit = defineHandler({
   action: depositAction,
   schema: 'account',
+  runsAlone: true,
   apply: ifRoom(credit),
   async compensate(sql, movement, key) {
     await subtract(sql, movement, key);

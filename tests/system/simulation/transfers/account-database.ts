@@ -232,7 +232,7 @@ export class AccountDatabase implements TransactionalTables<Work> {
     const state = values[2] as FenceRow['state'];
     switch (name) {
       case 'account-insert-fence':
-        return fence === undefined ? put(work, 'fence', key, { state, code: null }) : [];
+        return fence === undefined ? put(work, 'fence', key, { state, code: null }).map(first) : [];
       case 'account-forbid':
         return fence === undefined
           ? put(work, 'fence', key, { state: 'cancelled', code: null }).map(first)
@@ -243,7 +243,13 @@ export class AccountDatabase implements TransactionalTables<Work> {
       case 'account-set-fence':
         return put(work, 'fence', key, { state, code: values[3] as string | null });
       case 'account-book-branch': {
-        const [gid, branch, action, json, isTried] = values as [string, number, string, string, boolean];
+        const [[gid], [branch], [json], action, isTried] = values as [
+          [string],
+          [number],
+          [string],
+          string,
+          boolean,
+        ];
         const payload = JSON.parse(json) as Movement;
         return put(work, 'branch', key, { gid, branch, action, payload, isTried, atMs: this.world.nowMs });
       }

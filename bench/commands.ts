@@ -12,6 +12,7 @@ import { benchFailover } from './failover/failover-bench.js';
 import { benchIdle } from './idle/idle-bench.js';
 import { listOf } from './list-of.js';
 import { benchLoadTester } from './load-tester/load-tester-bench.js';
+import { addedServiceTable, benchAddedService } from './order/added-service-bench.js';
 import { benchOrders } from './order/order-bench.js';
 import { addRoundOptions, addTimeOptions, caseNames } from './order/order-options.js';
 import { benchFirstStart } from './release/first-start-bench.js';
@@ -49,6 +50,9 @@ function addThroughputBenches(program: Command): void {
     .description('orders per second, beside pgbench')
     .addOption(onlyOption(caseNames))
     .action(benchAction('order', benchOrders, orderReport));
+  addRoundOptions(program.command('added-service'))
+    .description('orders per second with examples/shipping, beside the default shop')
+    .action(benchAction('added-service', benchAddedService, addedServiceTable));
   addTimeOptions(program.command('reads'))
     .description('cached reads of products with catalogues of several sizes, beside plain Nest')
     .addOption(onlyOption(readCaseNames))

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { renderMarkdownTable } from '#rendering/text-table.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { addedServiceTable } from '../order/added-service-bench.js';
 import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { cacheTable } from './cache-report.js';
 import { commitTable } from './commit-report.js';
@@ -40,6 +41,7 @@ export function readSections(): Section[] {
     stepSection(),
     benchSection('Evolve', 'evolve', repeatedEvolveTable),
     benchSection('Orders', 'order', orderTable),
+    benchSection('Orders with an added service', 'added-service', addedServiceTable),
     benchSection('Cached reads', 'reads', readTable),
     benchSection('Cache beside cache-manager', 'cache', cacheTable),
     benchSection('Saga beside DBOS', 'dbos', dbosTable),

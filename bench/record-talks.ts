@@ -25,17 +25,19 @@ import { withCleanup } from '#shop-access/cleanup.js';
 import { Launcher, type LauncherOptions } from '#launcher/shop/launcher.js';
 import { findFreePorts } from '#launcher/system/ports.js';
 import { repositoryRoot } from '#launcher/repository.js';
+import { recordAnimation } from './record-animation.js';
 import { ConsoleSession } from './shop/console-session.js';
 
-const usage = `Usage: npm run record-talks [-- --only growth|split-brain|balancing] [--port NUMBER]
+const usage = `Usage: npm run record-talks [-- --only growth|split-brain|balancing|animation] [--port NUMBER]
 
 Records real shops under the console's simulated visitors. Stop other programs first.
 
   growth       grows a new shop from stage 1 to stage 10, and plays the talks' steps in it; about four minutes
   split-brain  partitions two shops of stage 5, with the unsafe and the safe lease; about two minutes
   balancing    slows an instance on the Load screen, and tries each strategy of nginx; about a minute
+  animation    crashes the coordinator during an order, for the README; needs Chromium and ffmpeg; about a minute
 
-The talks show these runs when a live one fails, and an exported console shows all of them.
+The talks show the first three runs when a live run fails, and an exported console shows them too.
 `;
 const cli = join(repositoryRoot, 'bootstrap/cli.mjs');
 const folder = join(repositoryRoot, 'tools/console/page/recorded');
@@ -53,10 +55,18 @@ export async function main(args: string[]): Promise<void> {
   const options = { port: { type: 'string' }, only: { type: 'string' }, help: { type: 'boolean' } } as const;
   const { only, port = String(await findFreePorts(1)), help } = parseArgs({ args, options }).values;
   if (help === true) return void process.stdout.write(usage);
-  if (only !== undefined && !['growth', 'split-brain', 'balancing'].includes(only)) {
+  if (only !== undefined && !['growth', 'split-brain', 'balancing', 'animation'].includes(only)) {
     process.exitCode = 2;
-    return void process.stderr.write(`--only must be growth, split-brain or balancing, not ${only}.\n`);
+    return void process.stderr.write(
+      `--only must be growth, split-brain, balancing or animation, not ${only}.\n`,
+    );
   }
+  if (only === undefined || only === 'animation')
+    await withShop({ stage: 10, port: Number(port) }, ({ consoleAddress, stopVisitors }) => {
+      stopVisitors();
+      return recordAnimation(consoleAddress, join(repositoryRoot, 'docs/pictures/crash.gif'));
+    });
+  if (only === 'animation') return;
   if (only === undefined || only === 'balancing')
     await withShop({ stage: 10, port: Number(port) }, recordBalancing);
   if (only === 'balancing') return;
@@ -76,6 +86,7 @@ export async function main(args: string[]): Promise<void> {
 
 interface RecordedShop {
   readonly session: ConsoleSession;
+  readonly consoleAddress: string;
   readonly stateFolder: string;
   readonly stopVisitors: () => void;
 }
@@ -102,7 +113,7 @@ function withShop<Result>(
     const traffic = setInterval(renew, pollIntervalMs);
     const stopVisitors = (): void => clearInterval(traffic);
     cleanup.defer(stopVisitors);
-    return record({ session, stateFolder, stopVisitors });
+    return record({ session, consoleAddress, stateFolder, stopVisitors });
   });
 }
 

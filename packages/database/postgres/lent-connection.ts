@@ -1,5 +1,6 @@
 import type pg from 'pg';
 import { Problem } from '#contract/errors/problem.js';
+import { socketOf } from './silent-connections.js';
 import { isConnectionFailure, sqlStateOf } from './sql.js';
 
 /** Errors after which a prepared statement of the connection is outdated, missing, or exists twice. */
@@ -22,7 +23,7 @@ export class LentConnection {
 
   /** @param release returns the client to the pool, or closes it */
   constructor(
-    private readonly client: pg.ClientBase,
+    private readonly client: pg.PoolClient,
     private readonly release: (mustClose: boolean) => void,
   ) {}
 
@@ -32,6 +33,10 @@ export class LentConnection {
     const kind = typeof query === 'string' ? 'command' : 'statement';
     if (typeof query === 'string') this.commands.push(query);
     this.inFlight[kind] += 1;
+    // Statements that are sent together, such as BEGIN and its successor, go to the server in one packet.
+    const socket = socketOf(this.client);
+    socket.cork();
+    process.nextTick(() => socket.uncork());
     try {
       const result = await this.client.query(query);
       this.hasLatestQueryFailed = false;

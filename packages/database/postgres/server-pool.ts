@@ -242,22 +242,14 @@ export class ServerPool {
   }
 
   private sessionOf(client: pg.PoolClient, lent: LentConnection, leaseDeadline: LeaseDeadline): Session {
-    // Statements that are sent together, such as BEGIN and its successor, go to the server in one packet.
-    const socket = socketOf(client);
-    const holdPacket = (): void => {
-      socket.cork();
-      process.nextTick(() => socket.uncork());
-    };
     return {
       run: async <Row>(statement: Statement<Row>, values: readonly unknown[]) => {
-        holdPacket();
         const { name, text } = statement;
         const config = { name, text, values: [...values] };
         const { rows } = await this.measured(name, leaseDeadline, () => lent.query(config), client);
         return rows as Row[];
       },
       command: async (text) => {
-        holdPacket();
         try {
           const { command } = await lent.query(text);
           this.checkAnswer(client, leaseDeadline);

@@ -46,7 +46,7 @@ async function newParticipant({ stepMs = 0, runsAlone = false, onDivided = () =>
     sql.run({ name: '', text: 'DELETE FROM account.notes WHERE gid = $1' }, [gid]);
   const participant = newBareParticipantForTest(shop.account, {
     clock: { ...systemClock, nowMs: () => nowMs },
-    metrics: { ...newMetricsForTest(), setsDivided: { inc: onDivided } },
+    metrics: Object.assign(newMetricsForTest(), { setsDivided: { inc: onDivided } }),
   });
   participant.register(defineHandler({ action, schema: 'account', apply, compensate, runsAlone }));
   const term = shop.coordinator.termNumber ?? 0;

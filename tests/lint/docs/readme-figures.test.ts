@@ -11,13 +11,14 @@ import { expectGenerated } from '../../support/run/expect-generated.js';
  * READMEs, and run `UPDATE=1 npm test -- readme-figures`.
  */
 const figures = [
-  ['Steps', 'instances', 'after ÷ before'],
-  ['Steps', 'own-clusters', 'after ÷ before'],
-  ['Steps', 'shared-cluster', 'after ÷ before'],
-  ['Steps', 'large-machine', 'after ÷ before'],
+  ['Orders', 'saga (stage 10) | 64', 'orders/s'],
+  ['Orders', 'local (stage 1) | 64', 'orders/s'],
   ['Saga beside DBOS', '16', 'rate, saga ÷ DBOS'],
   ['Saga beside DBOS', '16, no batching', 'rate, saga ÷ DBOS'],
   ['Cached reads', '5000', 'rate ÷ plain Nest'],
+  ['Cached reads', '50000, skewed', 'rate ÷ plain Nest'],
+  ['Database failover with Patroni', "the shop's own", 'write gap, s'],
+  ['Idle shop', 'all', 'MiB, idle'],
 ];
 
 const results = readFileSync(join(repositoryRoot, 'docs/reference/results.md'), 'utf8');

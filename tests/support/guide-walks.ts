@@ -109,9 +109,9 @@ export const guideWalks: Readonly<Record<string, Walk>> = {
     ],
   },
   'growth in the README': {
-    sections: [[readme, 'Grow the shop', /Nothing has run/, runs(1), evolved, stopped]],
+    sections: [[readme, 'Migrate from a monolith to microservices', /Nothing has run/, runs(1), evolved, stopped]],
   },
-  growth: { sections: [['stages.md', 'Grow the shop', runs(1), evolved]] },
+  growth: { sections: [['stages.md', 'Migrate the shop through ten stages', runs(1), evolved]] },
   'growth into separate clusters': {
     start: `${up} --stage 1 --state ~/tristate-grow`,
     sections: [['stages.md', 'Evolve', /Stage 9 → 10/, /layout +separate/, /Deleted shop/]],

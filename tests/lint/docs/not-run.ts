@@ -57,7 +57,7 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, Entry>>>> =
     'Load inside a cluster': [1, 'Its four pods and its rate need more than two cores.'],
   },
   'stages.md': {
-    'What each stage cures and breaks': [1, foreground],
+    'What each stage solves and costs': [1, foreground],
   },
   'tracing.md': { 'Trace a request': [1, "It needs Jaeger's image, for which the tests have no stand-in."] },
   'upgrading.md': {

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { summarizeOrders } from '../order/order-result.js';
-import { renderHeadlines } from './headlines.js';
 import { orderTable } from './order-report.js';
 import { readSections, renderPublishedPage, renderResultsPage, resultsPage } from './results-page.js';
 import { originOf } from './section.js';
@@ -31,29 +30,14 @@ const machine = {
 test('the page has the medians of a benchmark, its machine, and the command for a missing one', () => {
   const orders = [summarizeOrders('saga', 10, 16, [round(300, 1000), round(500, 1000), round(450, 1800)])];
   const table = orderTable({ machine, seconds: 5, warmUpSeconds: 5, orders });
-  const page = renderResultsPage(
-    [
-      { title: 'Orders', command: 'npm run bench -- order', measured: { ...table, ...originOf(machine) } },
-      { title: 'Store', command: 'npm run bench -- store' },
-    ],
-    [],
-  );
+  const page = renderResultsPage([
+    { title: 'Orders', command: 'npm run bench -- order', measured: { ...table, ...originOf(machine) } },
+    { title: 'Store', command: 'npm run bench -- store' },
+  ]);
   expect(page).toContain('| saga (stage 10) | 16 | 450 | 3.2 | 9.9 | 1000 | 0.30 (0.25 to 0.50) | 0.45 |');
   expect(page).toContain('`npm run bench -- order`; Tristate 1.2.3; 2026-01-02; [machine A](#machines)\n');
   expect(page).toContain('- A: a CPU, 2 cores, 4 GiB; node 20.19.0\n');
   expect(page).toContain('Not measured yet: `npm run bench -- store`.');
-});
-
-test('a headline follows its table, and a missing table stops the page', () => {
-  const withMemory = (memory: string) =>
-    readSections().map((section) => {
-      if (section.title !== 'Idle shop' || section.measured === undefined) return section;
-      const rows = section.measured.rows.map((row) => row.with(3, memory));
-      return { ...section, measured: { ...section.measured, rows } };
-    });
-  expect(renderHeadlines(withMemory('1,234 (1 to 2)')).join('\n')).toContain('**1,234** MiB');
-  expect(() => renderHeadlines(withMemory(''))).toThrow('"Idle shop" has no number in row "all"');
-  expect(() => renderHeadlines([])).toThrow('has no number');
 });
 
 test('each subject has one table, whose rows fill its columns', () => {

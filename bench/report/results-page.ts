@@ -9,7 +9,6 @@ import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
 import { currentFirstStartTable, currentReloadTable } from './current-version-reports.js';
 import { dbosTable } from './dbos-report.js';
-import { renderHeadlines } from './headlines.js';
 import type { Machine } from './machine.js';
 import { repeatedEvolveTable } from './operation-reports.js';
 import { orderTable } from './order-report.js';
@@ -88,7 +87,7 @@ const heading = `# Results
 
 <!-- Generated from bench/results: npm run bench -- docs -->`;
 
-const howToRead = `The load generator always shared the two cores with the shop, and the speed of the machine varied between runs. So compare
+const howToRead = `These figures were measured on two cores. The load generator always shared them with the shop, and the speed of the machine varied between runs. So compare
 figures within a table, and not between tables or with other machines. For the speed of the default shop, read [Orders](#orders).
 Other tables set CPU quotas or turn batching off to show one effect, so their rates differ. Read their ratios instead.
 
@@ -97,16 +96,13 @@ difference counts. Each table names the version that it measured. The files in \
 
 /** Returns the text of docs/reference/results.md. */
 export function renderPublishedPage(): string {
-  const sections = readSections();
-  return renderResultsPage(sections, renderHeadlines(sections));
+  return renderResultsPage(readSections());
 }
 
-export function renderResultsPage(sections: readonly Section[], headlines: readonly string[]): string {
+export function renderResultsPage(sections: readonly Section[]): string {
   const letters = letterMachines(sections);
   const parts = [
     heading,
-    'These are the main figures, measured on two cores. Where a sentence counts instances or servers, a CPU quota stands in for the machine of each.',
-    headlines.map((sentence) => `- ${sentence}`).join('\n'),
     howToRead,
     ...sections.map((section) => renderSection(section, letters)),
     '## Machines',

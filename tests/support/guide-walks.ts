@@ -109,7 +109,9 @@ export const guideWalks: Readonly<Record<string, Walk>> = {
     ],
   },
   'growth in the README': {
-    sections: [[readme, 'Migrate from a monolith to microservices', /Nothing has run/, runs(1), evolved, stopped]],
+    sections: [
+      [readme, 'Migrate from a monolith to microservices', /Nothing has run/, runs(1), evolved, stopped],
+    ],
   },
   growth: { sections: [['stages.md', 'Migrate the shop through ten stages', runs(1), evolved]] },
   'growth into separate clusters': {

@@ -96,7 +96,7 @@ function addScalingBenches(program: Command): void {
     .action(benchAction('scale-out', scaleOut, scaleOutTable));
   program
     .command('step')
-    .description('the shop before and after one step of its growth, beside the recorded ratio')
+    .description('throughput before and after one migration step, beside the recorded ratio')
     .addArgument(new Argument('<name>', 'the comparison').choices(comparisonNames))
     .option('--runs <number>', 'alternations of the two shops', wholeNumber(3, 30), 19)
     .option('--seconds <number>', 'duration of a measurement', wholeNumber(1, 10), 2)

@@ -6,7 +6,7 @@ answer: >-
 about: >-
   A Kubernetes Service balances connections, and gRPC sends all calls over one long connection. So a caller stays with the
   pod that it found first, and a further pod gets nothing. The strategy pinned does the same. Here inventory-2 is out of
-  service for the first three seconds. The cure: the caller knows all instances, and chooses one for each call. The plot
+  service for the first three seconds. The fix: the caller knows all instances, and chooses one for each call. The plot
   of the responses shows only the order service, which nginx balances in both variants.
 zh:
   question: 后加入的实例能收到 gRPC 调用吗？

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: What does a failover lose when each database has its own cluster?
 answer: >-
-  The debits: {damaged-orders in separate} orders stayed confirmed but unpaid, so the books no longer balance.
+  The debits: {damaged-orders in separate} orders stayed confirmed but unpaid, so the money no longer adds up.
   A shared cluster lost {lost-orders in shared} whole orders instead. With flush, the default, nothing was lost.
 about: >-
   The first two variants switch off the wait for a replica (synchronous: none).
   The replicas of the accounts are down for a moment, and then their primary dies. One shared cluster loses whole orders,
-  so its books still balance. A cluster of its own loses the debits, while the orders stay confirmed: no commit protocol
-  survives a participant that forgets. The cure is the default, flush. Its price: orders wait until a server
+  so its money still adds up. A cluster of its own loses the debits, while the orders stay confirmed: no commit protocol
+  survives a participant that forgets. The fix is the default, flush. Its cost: orders wait until a server
   with all confirmed writes is back. In a shop of your own, `tristate transaction repair --all` mends such a loss.
 zh:
   question: 每个数据库都有自己的集群时，故障切换会丢失什么？

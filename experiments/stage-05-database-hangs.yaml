@@ -7,7 +7,7 @@ about: >-
   The primary stops for 10 s. Gain: a replica is promoted after a few seconds, and products can be read meanwhile.
   Price: each commit waits for a replica, so that the promoted replica has every confirmed order.
 zh:
-  question: 数据库卡住时，商店会停业多久？
+  question: 数据库卡住时，商店会停机多久？
   answer: 没有副本时，卡多久就停多久：{outage (order) in stage 4}。有副本时，下单中断 {outage (order) in stage 5}，商品读取中断 {outage (hot-sku) in stage 5}。
   about: 主库停顿 10 秒。收益：几秒后一个副本被提升为主库，期间仍可读取商品。代价：每次提交都要等待副本，这样被提升的副本才拥有全部已确认的订单。
 load: { rate: 40, duration: 13s, warm-up: 2s, timeout: 2s, clients: 6, scenario: { hot-sku: 3, order: 1 } }

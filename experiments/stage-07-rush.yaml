@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=experiment.schema.json
-question: Do customers notice the cache during a rush on one product?
+question: Do customers notice the cache during a traffic spike on one product?
 answer: >-
   Without the cache, {failure-rate in stage 6} of the requests failed, and the p99 latency was {p99 in stage 6}.
   With the cache, {failure-rate in stage 7} failed, and the p99 was {p99 in stage 7}.

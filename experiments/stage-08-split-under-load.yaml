@@ -5,8 +5,8 @@ answer: >-
   Stop and copy failed {failed-requests in stop and copy} requests, and a switch that left the old database writable lost
   {lost-orders in switch without a fence} confirmed orders.
 about: >-
-  Three ways from stage 7 to stage 8, under the same load. Stop and copy loses nothing, but closes the shop. A switch
-  without a fence (a write block on the old database) keeps the shop open. But the old database still confirms orders
+  Three ways from stage 7 to stage 8, under the same load. Stop and copy loses nothing, but needs downtime. A switch
+  without a fence (a write block on the old database) needs no downtime. But the old database still confirms orders
   after the copy has ended, and these orders are lost. The live way holds new requests for a moment, blocks writes to the
   old database, and lets the copy catch up: some requests wait, but none fails, and no order is lost.
 zh:

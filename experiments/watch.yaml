@@ -5,7 +5,7 @@ answer: >-
   longest time without a confirmed order was {outage (order)}.
 about: >-
   Customers browse and order while your command runs, and until every version has handled enough orders, and every route
-  has answered rightly. Then they compare their own books with the shop, and the shop checks its money and stock. An outage
+  has answered correctly. Then they compare their own records with the shop, and the shop checks its money and stock. An outage
   fails the run beyond 10 s or --max-outage, and so does a severely slower new version. Failed requests fail it only if
   they persist, or exceed --max-failed.
 zh:

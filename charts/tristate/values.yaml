@@ -312,7 +312,7 @@ pods:
   topologySpread: true
   # true: the drain of a node evicts at most one instance of a service at a time.
   disruptionBudget: true
-  # true: a drain evicts only one pod of the whole shop at a time, so that a small cluster keeps selling. The drain then
+  # true: a drain evicts only one pod of the whole shop at a time, so that a small cluster keeps serving. The drain then
   # takes minutes, and waits while any pod is not ready. Applies only to the bundled PostgreSQL with replicas, and without
   # volumes.
   drainOneAtATime: true
@@ -432,7 +432,7 @@ traffic:
   # Requests per second. Every tenth is an order, which stays in the database.
   rate: 5
 
-# Access to the front door from outside the cluster.
+# Access to nginx, the load balancer, from outside the cluster.
 exposure:
   serviceType: ClusterIP
   port: 8080
@@ -455,7 +455,7 @@ exposure:
 # true: all connections are denied, except those that the shop needs.
 networkPolicy:
   enabled: true
-  # NetworkPolicy peers that may call the front door. Empty: all.
+  # NetworkPolicy peers that may call nginx. Empty: all.
   frontDoorFrom: []
   # NetworkPolicy peers that may call the console. Empty: none, and `kubectl port-forward` still works. Each peer
   # can order and watch without a log-in, and operators send the admin token to the console without encryption.

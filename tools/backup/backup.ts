@@ -54,7 +54,9 @@ const placeTexts: Readonly<Record<Place, string>> = {
 export function requirePlace({ name, places }: Backup, place: Place): void {
   if (places.includes(place)) return;
   const where = places.map((one) => placeTexts[one]).join('; or ');
-  throw new Failure(`${name} is the backup of a shop ${where}. A backup returns to the same kind of place.`);
+  throw new Failure(
+    `${name} is the backup of a shop ${where}. A backup can only be restored to the same kind of deployment.`,
+  );
 }
 
 export function ownDatabaseRefusal(): Failure {

@@ -167,7 +167,7 @@ async function replace(
         ? `To return to it: ${commandOf(['restore', note.aside])}`
         : `The data from before the interrupted restore stays in ${note.earlier[0]}.`;
     if (hasData) progress.line(`  The present data will be set aside as ${note.aside}. ${wayBack}`);
-    progress.line('  The shop closes now. If this command is interrupted, run it again.');
+    progress.line('  The downtime begins now. If this command is interrupted, run it again.');
     await unpacked.replace(note);
     await site.writeNote({ ...note, phase: 'installed' });
     await onInstalled?.();

@@ -4,7 +4,7 @@ import type { ExperimentReport } from '#contract/console/experiment.js';
 const english = {
   example: 'One example',
   story: 'What the customer saw',
-  books: 'What the books say',
+  books: 'What the databases show',
   key: 'key',
   clock: 'Times count from the start of the measurement.',
   round: (round: number): string => `round ${round}`,
@@ -19,7 +19,7 @@ export const caseWords: Readonly<Record<'en' | 'zh', typeof english>> = {
   zh: {
     example: '一个实例',
     story: '顾客看到了什么',
-    books: '账上记了什么',
+    books: '数据库里记了什么',
     key: '幂等键',
     clock: '时间从测量开始时算起。',
     round: (round) => `第 ${round} 轮`,

@@ -9,14 +9,14 @@ export const stageNames =
 
 /** The states of a cell, in the order of the legend. The first four mark the stage that makes a difference. */
 export const stateNames = {
-  cured: 'cured here',
-  eased: 'eased',
+  cured: 'fixed here',
+  eased: 'improved',
   prevented: 'prevented',
   broken: 'broken here',
-  good: 'withstands',
-  partly: 'partly withstands',
-  bad: 'suffers',
-  price: 'price',
+  good: 'passes',
+  partly: 'partly passes',
+  bad: 'fails',
+  price: 'cost',
   doubtful: 'doubtful run',
   unmeasured: 'not measured',
 };

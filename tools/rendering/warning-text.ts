@@ -73,7 +73,7 @@ export function listTrialWarnings(
   return [
     ...doubts.map(words.doubt),
     ...broken,
-    ...differences.map(({ text, route }) => `${route ? 'Wrong answer' : "Customers' books"}: ${text}.`),
+    ...differences.map(({ text, route }) => `${route ? 'Wrong answer' : "Customers' records"}: ${text}.`),
     ...(command?.shapeChanges ?? []).map((text) => `Changed answer: ${text}.`),
   ];
 }

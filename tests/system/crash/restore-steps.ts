@@ -12,7 +12,7 @@ import type { Output } from './used-folder.js';
 
 const restoreMoments = [
   '✓ unpack',
-  'The shop closes now',
+  'The downtime begins now',
   '✓ stop the shop',
   '✓ replace the data',
   '✓ PostgreSQL',

@@ -185,7 +185,7 @@ describe('a stopped shop', () => {
     await backUp(shop, file);
     const hasOrder = await order(shop);
     const args = restoreArguments(shop, file, '--yes');
-    await interruptAt(args, 'The shop closes now', 'SIGKILL');
+    await interruptAt(args, 'The downtime begins now', 'SIGKILL');
     await tristate(['down', '--state', shop.stateFolder]);
     await expect(shop.start()).rejects.toThrow('A restore was interrupted. To finish it');
     await interruptAt(args, '✓ PostgreSQL', 'SIGINT');

@@ -162,7 +162,8 @@ export async function findComposeShop(asked: string | undefined): Promise<Compos
       const port = (await listContainers()).find(
         (one) => one.project === project && one.publishedPort && (one.name === 'nginx' || isService(one)),
       )?.publishedPort;
-      if (port === undefined) throw new Failure(`The front door of ${project} does not run. ${startAdvice}`);
+      if (port === undefined)
+        throw new Failure(`The load balancer of ${project} does not run. ${startAdvice}`);
       return { url: `http://127.0.0.1:${port}`, adminToken: await readToken() };
     },
   };

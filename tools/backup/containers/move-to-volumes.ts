@@ -93,7 +93,7 @@ export class VolumeMove {
       JSON.stringify(await readOperatorSettings(await shop.openControl()));
     const settings = begun === undefined ? await progress.step('read the settings', read) : begun.settings;
     await this.writeNote({ id: '', file: '', isInstalled: 'no', settings });
-    progress.line('  The shop closes now. If this command is interrupted, run it again.');
+    progress.line('  The downtime begins now. If this command is interrupted, run it again.');
     await progress.step('stop the services', async () => {
       const services = (await shop.listWorkloads()).filter(
         ({ service }) => service !== undefined && service !== 'database-failover',

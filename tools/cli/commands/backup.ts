@@ -13,7 +13,7 @@ export function addBackup(program: Command): void {
   addPlaceOptions(
     program
       .command('backup')
-      .description("write the shop's data to a private file, while the shop keeps selling")
+      .description("write the shop's data to a private file, while the shop keeps serving requests")
       .argument('<file>', 'for example shop.backup; an earlier backup of this name is kept as shop.1.backup'),
   ).action(backUp);
 }

@@ -29,7 +29,7 @@ export function addDoctor(program: Command): void {
     .description(
       'check whether the shop can start here, and print a fix for each problem; exit code 1 if a check fails',
     )
-    .option('--port <port>', 'port that the front door will use', wholeNumber(1, 65535), 8080)
+    .option('--port <port>', 'port that the load balancer will use', wholeNumber(1, 65535), 8080)
     .option(
       '--kube [release]',
       "also check that the cluster of kubectl's context has room for the chart; the pods of this release, or of any shop, count as room",

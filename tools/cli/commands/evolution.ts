@@ -40,9 +40,13 @@ const recordingJournal = join(repositoryRoot, 'evolution-journal.jsonl');
 export function addEvolution(program: Command): void {
   program
     .command('evolution')
-    .description('put every stage under the same pressures, and show what each one cures and costs')
+    .description('test every stage with the same load and failure scenarios, and compare the results')
     .option('--stages <numbers>', 'stages to run, for example 1,4,10', parseStages, stageNumbers(chartFolder))
-    .option('--pressures <names>', 'pressures to apply (default: all except rush)', parsePressures)
+    .option(
+      '--pressures <names>',
+      'scenarios to run (default: all except rush, the traffic spike)',
+      parsePressures,
+    )
     .option(
       '--seconds <number>',
       'duration of the load during which an instance dies',
@@ -65,10 +69,10 @@ export function addEvolution(program: Command): void {
 }
 
 const help = `
-Pressures: ${pressureNames.join(', ')}.
+Scenarios for --pressures: ${pressureNames.join(', ')}.
 instance-dies always runs, except with --record.
 
---record replaces the recorded rows of the chosen pressures, and keeps the other rows. It uses the journal
+--record replaces the recorded rows of the chosen scenarios, and keeps the other rows. It uses the journal
 evolution-journal.jsonl: repeat the command to resume it.
 
 Each shop starts with new data, in a folder of its own. A stage takes about three minutes. The load and the shop need CPU

@@ -63,13 +63,13 @@ const stopTimeoutMs = 60_000;
 export function addEvolve(program: Command): void {
   const command = program
     .command('evolve')
-    .description('take the running shop to a later stage, with all its data; from stage 4 on, it stays open')
+    .description('migrate the running shop and its data to a later stage; from stage 4 on, without downtime')
     .option('--to <stage>', 'stage to reach, one step after the other', wholeNumber(1, 10));
   addValuesOptions(command, 'the stages ahead')
     .addOption(
       new Option(
         '--method <name>',
-        'stop-and-copy closes the shop during each step; unfenced loses orders, and is for experiments',
+        'stop-and-copy causes downtime during each step; unfenced loses orders, and is for experiments',
       )
         .choices(evolveMethods)
         .default('live'),

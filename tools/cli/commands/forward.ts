@@ -23,7 +23,9 @@ interface ForwardOptions {
 export function addForward(program: Command): void {
   program
     .command('forward')
-    .description('keep the front door of a shop in Kubernetes open on localhost until Ctrl-C; needs --kube')
+    .description(
+      'forward a local port to the load balancer of a shop in Kubernetes until Ctrl-C; needs --kube',
+    )
     .option(
       '--port <port>',
       `port on 127.0.0.1 (default: ${defaultPort}, or the next free one)`,

@@ -58,7 +58,7 @@ export function addMoveToVolumes(program: Command): void {
   program
     .command('move-to-volumes')
     .description(
-      'give volumes to the release of --kube, which is closed for some minutes; repeat it after a failure',
+      'give volumes to the release of --kube, with some minutes of downtime; repeat it after a failure',
     )
     .argument('<file>', 'the backup through which the data passes, for example shop.backup')
     .option(

@@ -72,7 +72,7 @@ export function addUp(program: Command): void {
     )
     .option(
       '--port <port>',
-      'port of the front door, or of the first instance at stages without nginx',
+      'port of the load balancer, or of the first instance at stages without nginx',
       wholeNumber(1, 65535),
       defaultPort,
     )

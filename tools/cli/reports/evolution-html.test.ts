@@ -80,7 +80,7 @@ test('the text has a sign for each stage, the figures that change, and the origi
     'stage     3  4  5  6',
     'Searches  ░  ✓  ✗  ?  rows: 900 → 9 → 900 → 9 ?',
     'Lag          ·  ○     rows: 0 → 0, not 95',
-    '✓ cured here  ○ prevented  ✗ broken here  · withstands  ░ suffers  ? doubtful run  blank: not measured',
+    '✓ fixed here  ○ prevented  ✗ broken here  · passes  ░ fails  ? doubtful run  blank: not measured',
     'A default prevents it.',
     'Recorded on 2026-12-01 with Tristate 1.2.3, on 2 cores with 8 GB of memory.',
     'Lag: recorded on 2026-12-01 with Tristate 2.0.0, on 2 cores with 8 GB of memory.',

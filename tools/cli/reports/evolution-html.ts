@@ -29,7 +29,7 @@ export function renderEvolution(
   return renderReportPage(title, evolutionStyle, [
     marks,
     `<header><h1>${title}</h1>`,
-    '<p>Which pressures does each stage withstand, and at what price? Select a cell to see its measured run.</p></header>',
+    '<p>Which load and failure scenarios does each stage pass, and at what cost? Select a cell to see its measured run.</p></header>',
     renderMatrix(rows, evolution.matrix),
     `<p class="muted note">${listNotes(rows, evolution).map(escapeHtml).join('<br>')}</p>`,
     ...(evolution.stages.length > 0 ? instanceDies : []),
@@ -93,7 +93,7 @@ function renderStage(plan: StagePlan, plans: readonly StagePlan[], { stages }: E
   });
   const figures = stages.find(({ stage }) => stage === plan.number);
   const sentences = [
-    ['Pressure', plan.pressure],
+    ['Problem', plan.pressure],
     ['Change', plan.change],
     ['Gain', plan.gain],
     ['New problem', plan.newProblem],

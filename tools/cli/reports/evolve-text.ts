@@ -11,8 +11,8 @@ import type { EvolveMethod } from '#protocols/evolve/phases.js';
 import { summarizeInvariants, whole } from '#rendering/describe-verdict.js';
 
 const methodTexts: Record<EvolveMethod, string> = {
-  live: 'the shop stays open',
-  'stop-and-copy': 'the shop closes meanwhile',
+  live: 'without downtime',
+  'stop-and-copy': 'with downtime',
   unfenced: 'without a write block, so orders are lost',
 };
 
@@ -32,7 +32,7 @@ export function describePhase({ name, state, detail, isHeldUp, durationMs }: Evo
 
 export function describeStepEnd({ method, moves, rowsMoved, pauseMs }: EvolveStepView): string {
   const rows = moves.length === 0 ? 'the data stays in place' : `${whole(rowsMoved)} rows moved`;
-  return `  ${method === 'stop-and-copy' ? `closed for ${seconds(pauseMs)}` : `requests were held for ${whole(pauseMs)} ms`}, ${rows}`;
+  return `  ${method === 'stop-and-copy' ? `down for ${seconds(pauseMs)}` : `requests were held for ${whole(pauseMs)} ms`}, ${rows}`;
 }
 
 /** The user's values and objects that the run does not take along. Ends with an empty line. */
@@ -182,7 +182,7 @@ function describeFigures(run: EvolveRun): Row[] {
 }
 
 const outageTexts: Record<EvolveOutage['cause'], string> = {
-  step: 'closed for a step',
+  step: 'down for a step',
   restart: 'restart of the shop',
   database: 'database down',
 };

@@ -81,7 +81,7 @@ test('a damaged order names the instance whose books disagree, or the failover t
   const tell = (status, promotions = []) =>
     tellCause(tellDamage(facts, { status }, [{ name: invariantNames.debits }], promotions)).en;
   expect(tell('CONFIRMED', [promotion(7_000, 'inventory')])).toBe(
-    'Cause: account-canary-1 (v2) reported its part as done, but its books disagree with the order.',
+    'Cause: account-canary-1 (v2) reported its part as done, but its records disagree with the order.',
   );
   expect(tell('CONFIRMED', [promotion(7_000, 'account')])).toMatch(
     /did its part; the failover at 7.00 s made postgres-2/,

@@ -41,14 +41,14 @@ export const tell = phrases(
     confirmedBy: (instance: string) => `${instance} confirmed the order, and no failover explains its loss`,
     handled: (instances: string) => `${instances} handled a part of the order`,
     handlerForgotten: (service: string) =>
-      `the books of ${service} disagree with the order, and no process remembers which instance handled it`,
+      `the records of ${service} disagree with the order, and no process remembers which instance handled it`,
     didWork: (instances: string) => `${instances} did its part`,
     keptWork: (instances: string) => `${instances} did its part of the rejected order, and nothing undid it`,
     claimedWork: (instances: string) =>
-      `${instances} reported its part as done, but its books disagree with the order`,
-    claimedUndo: (instances: string) => `${instances} reported its part as undone, but its books are wrong`,
+      `${instances} reported its part as done, but its records disagree with the order`,
+    claimedUndo: (instances: string) => `${instances} reported its part as undone, but its records are wrong`,
     suspectedUndo: (instances: string) =>
-      `the broken invariant is about the books in which ${instances} undid this order, but it names no order`,
+      `the broken invariant is about the records in which ${instances} undid this order, but it names no order`,
     abandoned: (protocol: string) => `the order has stayed PENDING (protocol: ${protocol})`,
     staleReplica: (server: string, level: string) =>
       `the read was answered from the replica ${server}, which had not applied the confirmation yet (${level})`,
@@ -131,7 +131,7 @@ export const tell = phrases(
     tooLittle: (sum: string) => `${sum} too little`,
     breaks: (name: string) => `The order breaks the invariant “${name}”.`,
     isBroken: (name: string, found: string) => `The invariant “${name}” is broken: ${found}.`,
-    difference: (text: string) => `The customer's own books differ: ${text}.`,
+    difference: (text: string) => `The customer's own records differ: ${text}.`,
     foreign: 'No measured request matches this order. It may belong to the warm-up, or to another customer.',
 
     messages: (id: string, remark: string) => `Messages of order ${id}${remark}`,

@@ -29,7 +29,7 @@ test.each([
   [3, 'max: 33%', 'max: 100%', /:\d+:1: expect belongs to the task/],
   [4, 'rate: 20', 'rate: 2', /load belongs to the task/],
   [6, 'stage: 10', 'stage: 1', /shop belongs to the task/],
-  [5, 'timeout: 1s', 'rate: 1', /load.rate is not part of your cure/],
+  [5, 'timeout: 1s', 'rate: 1', /load.rate is not part of your fix/],
   [1, '  yours:\n', '  yours:\n    timeline: [{ at: 0s, drain: monolith-2 }]\n', /timeline is not part/],
   [3, 'synchronous: none', 'Replicas: 0', /postgres.Replicas is not part/],
   [6, '    shop:\n', '    shop:\n      stage: 1\n', /shop.stage is not part/],

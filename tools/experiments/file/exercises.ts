@@ -37,7 +37,7 @@ const say = phrases(
     changed: (key: string, reference: string) =>
       `${key} belongs to the task of this exercise, and differs from ${reference}: undo that change. To experiment freely, copy the file and change its question`,
     notYours: (key: string) =>
-      `${key} is not part of your cure, and would change the task: read the comment above "variants"`,
+      `${key} is not part of your fix, and would change the task: read the comment above "variants"`,
     oneVariant: 'an exercise has exactly one variant, named yours',
     changedCode: (file: string) =>
       `the task's code in examples/workshop has changed: undo all changes except those in ${file}`,

@@ -12,7 +12,7 @@ export const baseReport: LabReport = labReport(baseLab, {
     seconds: 'duration of each load',
     factor: 'load as a multiple of the capacity',
     deadline: 'time after which a response is too late',
-    pages: 'product pages for each order',
+    pages: 'product reads for each order',
   },
   steps: en.steps,
   result: renderLoads,
@@ -61,7 +61,7 @@ function renderLoads(result: BaseResult): string {
     ...alignColumns(rows, 'right'),
     '',
     `Good is a response within ${deadlineMs} ms.`,
-    `The order throughput is ${whole(result.orderThroughput)} good orders per second, measured without any pages.`,
+    `The order throughput is ${whole(result.orderThroughput)} good orders per second, measured without any reads.`,
     `Sending and rejecting the excess leaves ${whole(result.orderLimit)} of them on this machine. Shedding kept ${shareOfLimit} % of that.`,
   ].join('\n');
 }

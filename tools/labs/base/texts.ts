@@ -20,7 +20,7 @@ export const en: Texts = {
     seconds: 'Each load',
     factor: 'Times the capacity',
     deadline: 'Too late after',
-    pages: 'Pages per order',
+    pages: 'Reads per order',
   },
   steps: {
     'open-accounts': () => 'customers open accounts',
@@ -46,7 +46,7 @@ export const zh: Texts = {
   topic: 'BASE 与过载',
   question: '商店过载时会怎样？',
   explanation: '请求数是商店容量的数倍：先全部接受，再丢弃一部分。',
-  params: { seconds: '每次负载', factor: '容量倍数', deadline: '超时上限', pages: '每单页面数' },
+  params: { seconds: '每次负载', factor: '容量倍数', deadline: '超时上限', pages: '每单读取数' },
   steps: {
     'open-accounts': () => '顾客开户',
     'warm-up': () => '查找容量',

@@ -133,7 +133,7 @@ it('restarts by itself after a crash between the write block and the record, and
     if (text.includes('✓ stop')) attempt ??= customer.tryOrder();
   });
   await attempt;
-  expect(run.text).toMatch(/outages +1, .*closed for a step.*\n +failed requests +1 \(1 × 50\d\)/);
+  expect(run.text).toMatch(/outages +1, .*down for a step.*\n +failed requests +1 \(1 × 50\d\)/);
   await expectWhole(customer);
 });
 

@@ -202,9 +202,9 @@ describe('a link to a screen of the exported console', () => {
   it('leads from the Shop to the first stage of the growth, and on to the next stage', async () => {
     const { page } = watched;
     await page.goto(`${url}#/`);
-    await page.getByRole('link', { name: 'How this shop grows' }).click();
+    await page.getByRole('link', { name: 'From a monolith to microservices' }).click();
     await page.getByRole('link', { name: 'On to stage 2' }).click();
-    expect(await page.getByRole('button', { name: 'Grow to stage 2' }).isEnabled()).toBe(true);
+    expect(await page.getByRole('button', { name: 'Migrate to stage 2' }).isEnabled()).toBe(true);
   });
 
   it('opens a talk file for the former capacity table, with its notes as they were typed', async () => {
@@ -244,7 +244,7 @@ describe('a link to a screen of the exported console', () => {
     const { page } = watched;
     await page.goto(`${url}#/grow/10`);
     const counter = '.grow[data-state=running] [data-count=confirmed]';
-    await page.getByRole('button', { name: 'Grow to stage 10' }).click();
+    await page.getByRole('button', { name: 'Migrate to stage 10' }).click();
     const first = await page.locator(counter).innerText();
     const later = await page.locator(`${counter}:not(:text-is("${first}"))`).innerText();
     expect(Number(later)).toBeGreaterThan(Number(first));

@@ -9,11 +9,11 @@ import { chosenRun } from './recorded-console.js';
 const texts = translations(
   {
     recording: 'Recording',
-    runs: { '': 'Stage 10 with visitors', 'split-brain': 'Split brain', cure: 'Split brain: the cure' },
+    runs: { '': 'Stage 10 with visitors', 'split-brain': 'Split brain', cure: 'Split brain: the fix' },
     choose: 'Choose a process to see its state.',
     phases: {
       'split-brain': "This shop is unsafe: the primary's lease ends by the primary's own wall clock.",
-      cure: 'The cure: each process times the lease with its own monotonic clock.',
+      cure: 'The fix: each process times the lease with its own monotonic clock.',
       partition: 'A partition cuts off the primary and one instance. The clock of the primary is set back.',
       twoPrimaries: 'Split brain: two primaries confirm orders. Those of side B will be lost.',
       noPrimary: 'The lease has expired, whatever the clock says. No primary accepts writes.',

@@ -4,10 +4,10 @@
  * `fillFigures` explains the placeholders.
  */
 export const fifteenMinutes: [en: string, zh: string] = [
-  `# One shop grows through ten stages, in 15 minutes
+  `# From a monolith to microservices, in 15 minutes
 
 /grow/title
-One shop, ten architectures. At each step we see what hurts, change it, and pay a price. The figures are recorded; the key C shows their conditions.
+One shop, ten architectures. At each step we see a problem, solve it, and pay a cost. The figures are recorded; the key C shows their conditions.
 
 The forward key of a remote control presses each button that these notes name, and then turns the page.
 
@@ -18,66 +18,66 @@ This room is a customer. Press "Buy". After every step, we will look for the fir
 This is the whole shop. Visitors are buying now. Watch the bottom: confirmed orders, failed requests, and your order.
 
 /grow/2
-Under load, the one machine is full. Press "Grow to stage 2".
+Under load, the one machine is saturated. Press "Migrate to stage 2".
 
 The orange bars are an outage: nothing hides a restart yet.
 
 /grow/3
-Now the process is the limit. Press "Grow to stage 3".
+Now the process is the bottleneck. Press "Migrate to stage 3".
 
 That is our second outage. More instances help only while the database has room.
 
 /grow/4
-Kill an instance, and its clients are stranded. Press "Grow to stage 4".
+Kill an instance, and its clients are stranded. Press "Migrate to stage 4".
 
 That was the last outage. This step buys availability, not speed. Many shops can stop here.
 
 /grow/5
-The pain moves to the database. Press "Grow to stage 5".
+The bottleneck moves to the database. Press "Migrate to stage 5".
 
 This time, requests only wait. Replicas take no writes, but can replace a failed primary.
 
 /grow/6
-Searches fill both replicas. Press "Grow to stage 6".
+Searches saturate both replicas. Press "Migrate to stage 6".
 
 The added machine explains much of this gain.
 
 /grow/7
-Everyone wants the same product. Press "Grow to stage 7".
+Everyone wants the same product. Press "Migrate to stage 7".
 
 This is the best case for a cache. It does nothing for orders.
 
 /grow/8
-One long migration stops everything. So we split the database while it sells: the risky step. Press "Grow to stage 8".
+One long migration stops everything. So we split the database under live traffic: the risky step. Press "Migrate to stage 8".
 
 Copy, compare, hold the requests, block the old database, switch. Your order has moved, and is still there.
 
-On one server we now sell less, because an order is several transactions.
+On one server, throughput now falls, because an order is several transactions.
 
 /grow/9
-Three teams release one program, and fail together. Press "Grow to stage 9".
+Three teams release one program, and fail together. Press "Migrate to stage 9".
 
 This buys independence. Every order pays for it with remote calls.
 
 /grow/10
-Since stage 8, a crash can leave an order half done. Press "Grow to stage 10".
+Since stage 8, a crash can leave an order half done. Press "Migrate to stage 10".
 
 Each order now finishes or is undone. The control plane finds dead instances, and three stores keep its state. But our coordinator addresses one database for each service, so the two shards of orders merge. That is a limit of this shop, not of coordinators.
 
 /stages/all?compare=large-machine
 Was it worth it for speed? Give both the same two cores.
-The monolith wins: without batching, the services reach {loss large-machine} its orders.
+The monolith wins: without batching, the services reach {loss large-machine} its throughput.
 Batching wins much of that back: many orders then share a commit. But a monolith could batch too.
 
 Distribute to survive failures, to release separately, or to outgrow one machine.
 
 /stages/all
-Here is the whole way. Strong blue cures, strong orange breaks, and the last two rows are the price. Take a step when you feel its pain, and not before.
+Here are all stages. Strong blue marks a fix, strong orange a new problem, and the last two rows are the cost. Take a step when you have its problem, and not before.
 
 /grow/end
 Did we lose money on the way? Press "Check money and stock".
 `,
-  `# 十五分钟：一家商店的十个阶段
+  `# 十五分钟：从单体到微服务
 
 /grow/title
 一家商店，十种架构。每一步都先看哪里痛，再动手改，最后付出代价。数字来自实测记录，按 C 键可以看到测量条件。
@@ -93,17 +93,17 @@ Did we lose money on the way? Press "Check money and stock".
 /grow/2
 负载一高，唯一的机器就满了。点击“演进到阶段 2”。
 
-橙色的柱子就是停业：现在还没有东西能掩盖重启。
+橙色的柱子就是停机：现在还没有东西能掩盖重启。
 
 /grow/3
 现在进程成了瓶颈。点击“演进到阶段 3”。
 
-这是第二次停业。只有数据库还有余力时，增加实例才有用。
+这是第二次停机。只有数据库还有余力时，增加实例才有用。
 
 /grow/4
 一个实例宕机，它的客户端就无处可去。点击“演进到阶段 4”。
 
-这是最后一次停业。这一步换来的是可用性，不是速度。许多商店到这里就够了。
+这是最后一次停机。这一步换来的是可用性，不是速度。许多商店到这里就够了。
 
 /grow/5
 痛点转移到了数据库。点击“演进到阶段 5”。
@@ -121,11 +121,11 @@ Did we lose money on the way? Press "Check money and stock".
 这是缓存最好的情况。它对订单没有帮助。
 
 /grow/8
-一次漫长的迁移就能让全店停摆。所以我们边营业边拆库，这是最危险的一步。点击“演进到阶段 8”。
+一次漫长的迁移就能让全店停摆。所以我们在线上流量下拆库，这是最危险的一步。点击“演进到阶段 8”。
 
 复制，比对，暂缓请求，对旧库禁写，切换。你们的订单搬了家，仍然存在。
 
-只有一台服务器时反而卖得更少，因为一个订单变成了多个事务。
+只有一台服务器时吞吐量反而下降，因为一个订单变成了多个事务。
 
 /grow/9
 三个团队一起发布同一个程序，也一起出故障。点击“演进到阶段 9”。

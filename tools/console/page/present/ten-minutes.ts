@@ -51,7 +51,7 @@ One mode rejects orders, the other one loses confirmed orders.
 ! heal
 Press "Check money and stock". After all these faults, every invariant holds.
 
-If asked how, after the lab lost confirmed orders: all databases share one log, so each lost order vanished whole, with its payment and its stock. The invariants compare the shop's own books; only the customer's receipt shows the loss.
+If asked how, after the lab lost confirmed orders: all databases share one log, so each lost order vanished whole, with its payment and its stock. The invariants compare the shop's own records; only the customer's receipt shows the loss.
 `,
   `# 十分钟讲清第三种结果
 

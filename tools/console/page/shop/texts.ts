@@ -7,7 +7,7 @@ export const texts = translations(
   {
     heading: 'Every remote call ends in one of three ways',
     onward: {
-      '/grow/1': ['Architects', 'How this shop grows in ten stages'],
+      '/grow/1': ['Architects', 'From a monolith to microservices'],
       '/orders': ['Developers', 'Follow one order through every service'],
       '/load': ['Load testers', 'Find the balancing strategy that copes best'],
     },
@@ -64,7 +64,7 @@ export const texts = translations(
   {
     heading: '每一次远程调用都有三种结果',
     onward: {
-      '/grow/1': ['架构师', '这家商店如何历经十个阶段'],
+      '/grow/1': ['架构师', '从单体到微服务'],
       '/orders': ['开发者', '跟踪一个订单经过的每个服务'],
       '/load': ['压测工程师', '找出表现最好的负载均衡策略'],
     },

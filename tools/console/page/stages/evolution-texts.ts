@@ -2,7 +2,7 @@ import { translations } from '../shell/language.js';
 
 export const texts = translations(
   {
-    heading: 'One pressure in detail: an instance dies',
+    heading: 'One scenario in detail: an instance dies',
     load: (rate: number, orders: number, seconds: number) =>
       `${rate} requests/s for ${seconds} s, ${orders} of them orders. Halfway, one instance that accepts orders is killed.`,
     stage: 'Stage',
@@ -24,7 +24,7 @@ export const texts = translations(
       `Some requests were sent late at stage ${stages}: these figures are less exact.`,
   },
   {
-    heading: '细看一种压力：一个实例宕机',
+    heading: '细看一个场景：一个实例宕机',
     load: (rate: number, orders: number, seconds: number) =>
       `每秒 ${rate} 个请求，其中 ${orders} 个是订单，持续 ${seconds} 秒。中途强制终止一个接收订单的实例。`,
     stage: '阶段',

@@ -38,7 +38,7 @@ const firstReading = { timeoutMs: 10_000, intervalMs: 500 } as const;
 /** After trouble with Redis, the cache may rightly serve old values for this time. */
 const maxOutdatedMs = 20_000;
 
-const unreadBooks: LeftOut = { subject: "the books of the load's customers", reason: 'no-answer' };
+const unreadBooks: LeftOut = { subject: "the records of the load's customers", reason: 'no-answer' };
 
 type Findings = Pick<
   CommandReport,

@@ -8,7 +8,7 @@ import { fillFigures, type Figures } from '../compared-steps.js';
 export const slideTexts = {
   en: `One process, one database
 gain | | An order is one transaction: all or nothing.
-price | | One crash closes the shop.
+price | | One crash stops the shop.
 
 Move the database out
 pain | {cpu own-database} CPU | Shop and database compete for one machine. | overloaded
@@ -56,7 +56,7 @@ gain | {crash-in-order 10} of {requests:crash-in-order 10} | The coordinator's l
 price | {processes 10}, not {processes 9} | processes. The control plane watches them, and needs three stores. The shards merge.`,
   zh: `一个进程，一个数据库
 gain | | 一个订单就是一个事务：要么全做，要么不做。
-price | | 一次崩溃就会停业。
+price | | 一次崩溃就会停机。
 
 让数据库搬出去
 pain | CPU {cpu own-database} | 应用和数据库争用一台机器。 | 过载

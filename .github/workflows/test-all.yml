@@ -23,7 +23,7 @@ jobs:
       COMMAND: ${{ inputs.command == 'test:all' && 'test:all' || 'test:search -- --minutes 180' }}
     outputs: { results: '${{ steps.gate.outputs.results }}' }
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         # The tests of upgrades build the earlier releases from their commits.
         with: { fetch-depth: 0 }
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
@@ -33,7 +33,7 @@ jobs:
           "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/mamba" micromamba=2
       - name: Restore the results of earlier searches, which decide what runs next
         if: inputs.command != 'test:all'
-        uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+        uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: .test-results/results.jsonl
           key: search-${{ github.run_id }}-${{ github.run_attempt }}
@@ -60,7 +60,7 @@ jobs:
         if: inputs.command == 'test:all'
         run: echo "results=$(base64 --wrap 0 .test-results/results.jsonl)" >>"$GITHUB_OUTPUT"
       - if: ${{ !cancelled() && inputs.command != 'test:all' }}
-        uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+        uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: .test-results/results.jsonl
           key: search-${{ github.run_id }}-${{ github.run_attempt }}

@@ -33,7 +33,6 @@ export interface SecondReport {
   readonly retries: number;
   /** Attempts that their client has repeated, by reason. */
   readonly repeated?: Readonly<Record<string, number>>;
-  /** Absent in the reports of a pod whose image is too old for hedging. */
   readonly hedges?: Readonly<HedgeCounts>;
   readonly errors: Readonly<Record<string, number>>;
   /** Rejected orders, by reason. */

@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { root } from '../../system/chart/tools.js';
@@ -17,7 +16,6 @@ export const ways = {
   global: (user: NewUser) => installGlobally(user, pack(user)),
   // npm 12 refuses git without this option, and earlier versions accept it.
   git: (user: NewUser) => installLocally(user, '--allow-git=all', clone(user)),
-  'former-name': (user: NewUser) => installUnderFormerName(user, pack(user)),
 };
 
 export type Way = keyof typeof ways;
@@ -40,14 +38,6 @@ function installLocally(user: NewUser, ...args: string[]): Installation {
   user.run('npm', 'install', '--prefix', '.', ...args);
   const modules = path.join(user.folder, 'node_modules');
   return { folder: path.join(modules, 'tristate-shop'), program: path.join(modules, '.bin/tristate') };
-}
-
-/** A project whose dependency has the name that the package had before. */
-function installUnderFormerName(user: NewUser, tarball: string): Installation {
-  const project = { dependencies: { tristate: `file:${tarball}` } };
-  writeFileSync(path.join(user.folder, 'package.json'), JSON.stringify(project));
-  user.takeHome();
-  return { ...installLocally(user), folder: path.join(user.folder, 'node_modules/tristate') };
 }
 
 function installGlobally(user: NewUser, source: string): Installation {

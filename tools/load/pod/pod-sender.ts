@@ -60,15 +60,7 @@ export class PodSender {
       kind: 'plan',
       plan: { ...plan, beginsAtEpochMs: plan.beginsAtEpochMs + this.clockOffsetMs },
     });
-    const check = (message: WorkerMessage): void => {
-      // A pod with an older image would silently ignore `hedgeMs`. Such a pod is recognized by reports without
-      // `hedges`.
-      const lacksHedges = message.kind === 'seconds' && message.seconds.some(({ hedges }) => !hedges);
-      if (lacksHedges && plan.retry?.hedgeMs !== undefined)
-        throw new Failure(`The image of the pod ${this.pod} is too old for hedging. Upgrade the release.`);
-      onMessage(message);
-    };
-    return { ended: this.relay(check), kill: () => this.close() };
+    return { ended: this.relay(onMessage), kill: () => this.close() };
   }
 
   /** Stops the load of the pod, which then ends. */

@@ -1,8 +1,11 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { hashOfNobody, hashPassword, verifyPassword } from './passwords.js';
 
 /** A password hash is slow by design, and slower on a busy machine. */
 jest.setTimeout(60_000);
+// The queues reject a hash that would be late. With a stopped clock, the speed of the machine decides no test.
+beforeAll(() => void jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] }));
+afterAll(() => void jest.useRealTimers());
 
 describe('passwords', () => {
   it('are verified against their hash', async () => {

@@ -160,10 +160,12 @@ describe('a stopped shop', () => {
   beforeEach(createShops);
   afterEach(removeShops);
 
-  it('restores the folder that the manual of 0.9.0 made, and leaves the data of a moved shop alone', async () => {
-    expect(
-      (await tristate(shop.upArguments, join(buildRelease(lastRelease), 'bootstrap/cli.mjs'))).exitCode,
-    ).toBe(0);
+  it('restores a copied folder and a backup file of the last release, and leaves the data of a moved shop alone', async () => {
+    const former = join(buildRelease(lastRelease), 'bootstrap/cli.mjs');
+    expect((await tristate(shop.upArguments, former)).exitCode).toBe(0);
+    const hasEarliest = await order(shop);
+    const formerFile = join(folder, 'former.backup');
+    expect((await tristate(backupArguments(shop, formerFile), former)).exitCode).toBe(0);
     const hasFirst = await order(shop);
     await copyStoppedShop(shop, file);
     await shop.start();
@@ -178,6 +180,8 @@ describe('a stopped shop', () => {
       false,
       true,
     ]);
+    await restore(shop, formerFile);
+    expect([await hasEarliest(shop), await hasFirst(shop)]).toEqual([true, false]);
   });
 
   it('keeps the way back through interrupted restores, and says what to do at `up`', async () => {

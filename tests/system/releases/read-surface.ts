@@ -6,8 +6,8 @@ import type { Metrics } from '#service-kit/metrics/metrics.js';
 import { valueAt } from '#launcher/plan/values/mapping.js';
 import { readImports } from './read-imports.js';
 
-/** The commit of 0.9.0. Each run of CI opens data that this release has written. */
-export const lastRelease = '5b570110';
+/** The commit of 0.10.0. Each run of CI opens data that this release has written. */
+export const lastRelease = '557ede6b';
 /** The commits of all releases, from the first 0.1.0. Each has written data that must still open. */
 export const releases = [
   '359437f',
@@ -19,6 +19,7 @@ export const releases = [
   '0884aa92',
   '5b2416ae',
   '145a338c',
+  '5b570110',
   lastRelease,
 ];
 

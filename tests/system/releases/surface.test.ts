@@ -14,7 +14,7 @@ it('keeps each public name of the last release, or names its successor in upgrad
 });
 
 it('does not take a successor for a removed name', () => {
-  expect(withoutAnnounced(['.members[].inRush', '.members[].overloaded'])).toEqual(['.members[].overloaded']);
+  expect(withoutAnnounced(['import requireDatabase', 'import Database'])).toEqual(['import Database']);
 });
 
 it('has a public module for each class that the guide offers for injection', () => {

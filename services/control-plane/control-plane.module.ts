@@ -11,6 +11,7 @@ import { RestAuditSource } from '#transactions/audit/rest-audit-source.js';
 import { InstanceConfig } from '#service-kit/config/instance-config.js';
 import { Secrets } from '#service-kit/config/read-secrets.js';
 import { TransportConfig } from '#service-kit/config/transport-config.js';
+import { CallsModule } from '#service-kit/modules/calls.module.js';
 import { RestClientsModule } from '#service-kit/modules/rest-clients.module.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
 import { observeStore } from '#service-kit/traffic/observe-store.js';
@@ -51,7 +52,7 @@ import { probe } from './adapters/probe.js';
 
 /** The control plane: members, invariants, retention, faults and settings. */
 @Module({
-  imports: [RestClientsModule],
+  imports: [CallsModule, RestClientsModule],
   controllers: [
     ControlController,
     BalancingController,

@@ -27,12 +27,16 @@ import { logRecords } from './adapters/log-records.js';
 import { GroupCommitLog, readLogOnDisk } from './adapters/transaction-log.js';
 import { openTerm } from './open-term.js';
 import { tracer } from '#service-kit/spans/tracer.js';
+import { CallsModule } from '#service-kit/modules/calls.module.js';
 
 /**
  * The coordinator of distributed transactions. A process is either active or a standby. Each time it becomes active, it
  * starts a new term, with a new log writer, a new runtime and new streams to the participants.
  */
-@Module({ providers: [{ provide: CoordinatorConfig, useFactory: readCoordinatorConfig }] })
+@Module({
+  imports: [CallsModule],
+  providers: [{ provide: CoordinatorConfig, useFactory: readCoordinatorConfig }],
+})
 export class CoordinatorModule implements OnModuleInit, BeforeApplicationShutdown {
   private readonly coordinator: ActiveCoordinator;
   private readonly leadership: Leadership;

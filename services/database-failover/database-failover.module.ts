@@ -9,6 +9,7 @@ import { Metrics } from '#service-kit/metrics/metrics.js';
 import { DatabaseController } from './api/database.controller.js';
 import { FailoverConfig, readFailoverConfig } from './config.js';
 import { databasePaths } from '#contract/database/openapi.js';
+import { CallsModule } from '#service-kit/modules/calls.module.js';
 import { newDatabaseFailover, type DatabaseFailover } from './new-database-failover.js';
 import { OTHER_ACTIVE } from './api/active-instance.js';
 import { OtherInstances, servePromises } from './adapters/other-instances.js';
@@ -20,6 +21,7 @@ const FAILOVER = Symbol('FAILOVER');
 
 /** Monitors the servers of each cluster, and promotes a replica when a primary fails. */
 @Module({
+  imports: [CallsModule],
   controllers: [DatabaseController],
   providers: [
     { provide: FailoverConfig, useFactory: readFailoverConfig },

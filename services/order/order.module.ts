@@ -9,6 +9,7 @@ import { orderPaths } from '#contract/order/openapi.js';
 import { ContextDatabases } from '#database/contexts/context-databases.js';
 import { DocsModule } from '#service-kit/http/docs.module.js';
 import { Logger } from '#service-kit/logging/logger.js';
+import { CallsModule } from '#service-kit/modules/calls.module.js';
 import { CustomerResultsModule } from '#service-kit/modules/customer-results.module.js';
 import { RestClientsModule } from '#service-kit/modules/rest-clients.module.js';
 import type { SchemaMigrations } from '#service-kit/process/schemas.js';
@@ -28,7 +29,7 @@ import { OrderAdapters } from './order-adapters.js';
 
 /** Places orders, and finishes those that stayed PENDING. */
 @Module({
-  imports: [CustomerResultsModule, DocsModule, RestClientsModule],
+  imports: [CallsModule, CustomerResultsModule, DocsModule, RestClientsModule],
   controllers: [OrdersController, ResumeController],
   providers: [
     OrderAdapters,

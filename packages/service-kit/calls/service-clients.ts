@@ -27,8 +27,17 @@ export interface CallSettings {
 /** An instance of a service, which the current strategy chooses, or one process by its HOST:PORT. */
 export type Callee = ServiceName | { readonly address: string };
 
-/** Calls the other services, over gRPC or the RPC of this repository. */
-export abstract class ServiceClients {
+/** Opens streams to other processes, over gRPC or the RPC of this repository. */
+export abstract class ServiceStreams {
+  /** The streams of a StreamChannel to one process. */
+  abstract streamsTo<Request, Reply>(
+    address: string,
+    method: StreamMethod<Request, Reply>,
+  ): StreamSource<Request, Reply>;
+}
+
+/** Also makes calls, and balances them over the instances of a service. */
+export abstract class ServiceClients extends ServiceStreams {
   abstract readonly callees: Callees;
   /** Name of this process. */
   abstract readonly self: string;
@@ -43,11 +52,6 @@ export abstract class ServiceClients {
     deadlineAtMs: number,
     settings?: CallSettings,
   ): Promise<CallResult<Reply>>;
-  /** The streams of a StreamChannel to one process. */
-  abstract streamsTo<Request, Reply>(
-    address: string,
-    method: StreamMethod<Request, Reply>,
-  ): StreamSource<Request, Reply>;
   /** Closes the connections of `ask`. */
   abstract close(): void;
 }

@@ -1,12 +1,9 @@
-import { isIPv4 } from 'node:net';
 import {
   Client,
   credentials,
-  Metadata,
+  type Metadata,
   status as GrpcStatus,
   type CallOptions,
-  type ChannelCredentials,
-  type ChannelOptions,
   type ClientUnaryCall,
   type ServiceError,
 } from '@grpc/grpc-js';
@@ -15,32 +12,23 @@ import { startTimer, type Metrics } from '../metrics/metrics.js';
 import type { RequestReads } from '#database/consistency/request-reads.js';
 import { RetryBudget } from '#protocols/balancing/retry-budget.js';
 import type { ServiceName } from '#contract/service-names.js';
-import type { StreamMethod, UnaryMethod } from '#rpc/method.js';
+import type { UnaryMethod } from '#rpc/method.js';
 import type { Callees } from '../balancing/callees.js';
 import { reconnectOptions } from '../connections/reconnect-options.js';
 import { withContext, type ChannelContext } from './balancing/channel-context.js';
 import { Circuits, isNoAnswer } from '../balancing/circuits.js';
 import { KnownCallees } from '../balancing/known-callees.js';
-import { currentCallScope } from '../calls/call-scope.js';
 import {
   nameOf,
   type Callee,
   type CallResult,
   type CallSettings,
   type ServiceClients,
-  type StreamSource,
 } from '../calls/service-clients.js';
 import { registerPolicies } from './balancing/policy.js';
 import { registerResolver, scheme } from './balancing/view-resolver.js';
-import { waitingForReady } from './stream-channel.js';
-import { hostsScheme, registerHostsResolver } from './hosts-resolver.js';
-import {
-  avoidedAddressKey,
-  balancingKeyKey,
-  consistencyKey,
-  correlationIdKey,
-  sessionKey,
-} from './scope-metadata.js';
+import { GrpcStreams, type ClientConstructor } from './grpc-streams.js';
+import { avoidedAddressKey, balancingKeyKey, sessionKey } from './scope-metadata.js';
 import { currentSpan, traceCall } from '../spans/tracer.js';
 
 /** With the error of grpc-js. */
@@ -55,25 +43,13 @@ type Unary<Request, Reply> = (
   callback: (error: ServiceError | null, reply: Reply) => void,
 ) => ClientUnaryCall;
 
-type ClientConstructor<C extends Client> = new (
-  address: string,
-  credentials: ChannelCredentials,
-  options: ChannelOptions,
-) => C;
-
-const fixedOptions: ChannelOptions = {
-  ...reconnectOptions,
-  'grpc.service_config': JSON.stringify({ loadBalancingConfig: [{ round_robin: {} }] }),
-};
-
 registerResolver();
-registerHostsResolver();
 registerPolicies();
 
 type Attempt<Reply> = { readonly reply: Reply } | { readonly error: ServiceError; readonly peer: string };
 
 /** Creates the clients of the other services, and makes their calls. */
-export class GrpcClients implements ServiceClients {
+export class GrpcClients extends GrpcStreams implements ServiceClients {
   private readonly budget = new RetryBudget();
   /** Of `ask`, by service or address. */
   private readonly clients = new Map<string, Client>();
@@ -84,20 +60,13 @@ export class GrpcClients implements ServiceClients {
    * @param self the name of this process
    */
   constructor(
-    private readonly serviceKey: string,
+    serviceKey: string,
     private readonly metrics: Metrics,
     readonly callees: Callees = new KnownCallees(new Map(), 'round-robin'),
     readonly self = '',
   ) {
+    super(serviceKey);
     this.context = { self, callees, circuits: new Circuits(metrics), metrics };
-  }
-
-  /** A client for fixed addresses (HOST:PORT), used in rotation. */
-  connect<C extends Client>(constructor: ClientConstructor<C>, addresses: readonly string[]): C {
-    if (addresses.length === 0) throw new Error(`No address is configured for ${constructor.name}`);
-    const areNumbers = addresses.every((address) => isIPv4(address.slice(0, address.lastIndexOf(':'))));
-    const target = `${areNumbers ? 'ipv4' : hostsScheme}:${addresses.join(',')}`;
-    return new constructor(target, credentials.createInsecure(), fixedOptions);
   }
 
   /** A client for all instances of a service. The current strategy chooses one for each call. */
@@ -106,17 +75,6 @@ export class GrpcClients implements ServiceClients {
       throw new Error(`No address is configured for ${service}`);
     const options = withContext(reconnectOptions, this.context);
     return new constructor(`${scheme}:${service}`, credentials.createInsecure(), options);
-  }
-
-  /** Metadata of every call: the caller, and the request that it works for. */
-  metadata(): Metadata {
-    const metadata = new Metadata();
-    metadata.set('authorization', `Bearer ${this.serviceKey}`);
-    const { correlationId, consistency, session } = currentCallScope();
-    if (correlationId !== undefined) metadata.set(correlationIdKey, correlationId);
-    if (consistency !== undefined) metadata.set(consistencyKey, consistency);
-    if (session !== undefined) metadata.set(sessionKey, session);
-    return metadata;
   }
 
   ask<Request, Reply>(
@@ -139,18 +97,6 @@ export class GrpcClients implements ServiceClients {
         callback as (error: ServiceError | null, reply?: Reply) => void,
       );
     return this.call(nameOf(method), unary, request, deadlineAtMs, settings);
-  }
-
-  streamsTo<Request, Reply>(
-    address: string,
-    { path, requestSerialize, responseDeserialize }: StreamMethod<Request, Reply>,
-  ): StreamSource<Request, Reply> {
-    const client = this.connect(Client, [address]);
-    const open = () => {
-      const metadata = waitingForReady(this.metadata());
-      return client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata);
-    };
-    return { address, client, open };
   }
 
   close(): void {

@@ -8,7 +8,7 @@ import type { Address } from '#database/config.js';
 import type { InstanceConfig } from '../config/instance-config.js';
 import type { TransportConfig } from '../config/transport-config.js';
 import type { Admission } from '../overload/admission.js';
-import type { ServiceClients } from '../calls/service-clients.js';
+import type { ServiceStreams } from '../calls/service-clients.js';
 import { StreamChannel } from '../grpc/stream-channel.js';
 import type { Logger } from '../logging/logger.js';
 import { workTally } from '../traffic/work-tally.js';
@@ -19,7 +19,7 @@ interface SenderParts {
   readonly intervalMs: number;
   readonly instance: InstanceConfig;
   readonly transport: TransportConfig;
-  readonly clients: ServiceClients;
+  readonly streams: ServiceStreams;
   readonly view: MembershipView;
   readonly admission: Admission;
   readonly logger: Logger;
@@ -41,12 +41,12 @@ export class HeartbeatSender {
 
   /** Starts the heartbeats: the process accepts requests from now on. */
   start(): void {
-    const { clients, transport, view, logger } = this.parts;
+    const { streams, transport, view, logger } = this.parts;
     const [controlPlane] = transport.peers.get('control-plane') ?? [];
     if (controlPlane === undefined) return;
     this.channel = new StreamChannel<Heartbeat, WireView>(
       {
-        ...clients.streamsTo(controlPlane, MembershipService.join),
+        ...streams.streamsTo(controlPlane, MembershipService.join),
         opened: () => this.beat(),
         receive: (told) => view.update(fromWire(told)),
       },

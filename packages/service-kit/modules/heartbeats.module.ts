@@ -1,13 +1,14 @@
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
-import { ServiceClients } from '../calls/service-clients.js';
 import {
   HeartbeatsConfig,
   readHeartbeatsConfig,
   type HeartbeatsOptions,
 } from '../config/heartbeats-config.js';
 import { InstanceConfig } from '../config/instance-config.js';
+import { Secrets } from '../config/read-secrets.js';
 import { TransportConfig } from '../config/transport-config.js';
+import { GrpcStreams } from '../grpc/grpc-streams.js';
 import { Logger } from '../logging/logger.js';
 import { HeartbeatSender } from '../membership/heartbeat-sender.js';
 import { MembershipView } from '../membership/members-view.js';
@@ -20,17 +21,13 @@ import { configurableModule } from './configurable-module.js';
   providers: [
     typedFactory({
       provide: HeartbeatSender,
-      inject: [
-        HeartbeatsConfig,
-        InstanceConfig,
-        TransportConfig,
-        ServiceClients,
-        MembershipView,
-        Admission,
-        Logger,
-      ],
-      useFactory: ({ intervalMs }, instance, transport, clients, view, admission, logger) =>
-        new HeartbeatSender({ intervalMs, instance, transport, clients, view, admission, logger }),
+      inject: [HeartbeatsConfig, InstanceConfig, TransportConfig, Secrets, MembershipView, Admission, Logger],
+      useFactory: async ({ intervalMs }, instance, transport, { serviceKey }, view, admission, logger) => {
+        const Streams =
+          transport.transport === 'rpc' ? (await import('../rpc/rpc-clients.js')).RpcStreams : GrpcStreams;
+        const streams = new Streams(serviceKey, instance.name);
+        return new HeartbeatSender({ intervalMs, instance, transport, streams, view, admission, logger });
+      },
     }),
   ],
   exports: [HeartbeatSender],

@@ -4,9 +4,11 @@ import { Secrets } from '../config/read-secrets.js';
 import { Metrics } from '../metrics/metrics.js';
 import { typedFactory } from '../process/typed-factory.js';
 import { RestClients } from '../rest/rest-client.js';
+import { CallsModule } from './calls.module.js';
 
-/** Calls other services over REST, and balances the calls over the same instances as `TransportModule`. */
+/** Calls other services over REST, and balances the calls over the same instances as `CallsModule`. */
 @Module({
+  imports: [CallsModule],
   providers: [
     typedFactory({
       provide: RestClients,

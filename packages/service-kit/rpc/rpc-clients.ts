@@ -14,6 +14,7 @@ import {
   type CallSettings,
   type OpenedStream,
   type ServiceClients,
+  type ServiceStreams,
   type StreamSource,
 } from '../calls/service-clients.js';
 import { servedByKey } from '../grpc/stream-endpoint.js';
@@ -33,21 +34,45 @@ const maxFirstWaitMs = 250;
 
 type Attempt<Reply> = { readonly address: string; readonly ended: Outcome<Reply> };
 
+export class RpcStreams implements ServiceStreams {
+  constructor(
+    private readonly serviceKey: string,
+    readonly self: string,
+  ) {}
+
+  /** Each source has a connection of its own: a long message delays no other stream. */
+  streamsTo<Request, Reply>(
+    address: string,
+    method: StreamMethod<Request, Reply>,
+  ): StreamSource<Request, Reply> {
+    const client = this.connect(address);
+    return { address, client, open: () => openStream(client, method) };
+  }
+
+  protected connect(address: string): RpcClient {
+    const colon = address.lastIndexOf(':');
+    const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
+    const port = Number(address.slice(colon + 1));
+    return new RpcClient({ host, port, name: this.self, key: this.serviceKey, maxFrameBytes });
+  }
+}
+
 /**
  * Calls the other services over the RPC of this repository. Its callees report calls that never began. Such a call
  * has no effect, so that it is retried even if it is not idempotent.
  */
-export class RpcClients implements ServiceClients {
+export class RpcClients extends RpcStreams implements ServiceClients {
   private readonly budget = new RetryBudget();
   private readonly balancer: Balancer;
   private readonly clients = new Map<string, RpcClient>();
 
   constructor(
-    private readonly serviceKey: string,
+    serviceKey: string,
     private readonly metrics: Metrics,
     readonly callees: Callees,
-    readonly self: string,
+    self: string,
   ) {
+    super(serviceKey, self);
     this.balancer = new Balancer(callees, self, metrics);
   }
 
@@ -85,15 +110,6 @@ export class RpcClients implements ServiceClients {
     const result = resultOf(attempts.map(({ ended }) => ended));
     this.metrics.rpcClient.observe({ method: nameOf(method), outcome: result.outcome }, elapsed());
     return result;
-  }
-
-  /** Each source has a connection of its own: a long message delays no other stream. */
-  streamsTo<Request, Reply>(
-    address: string,
-    method: StreamMethod<Request, Reply>,
-  ): StreamSource<Request, Reply> {
-    const client = this.connect(address);
-    return { address, client, open: () => openStream(client, method) };
   }
 
   close(): void {
@@ -145,13 +161,6 @@ export class RpcClients implements ServiceClients {
     const client = this.connect(address);
     this.clients.set(address, client);
     return client;
-  }
-
-  private connect(address: string): RpcClient {
-    const colon = address.lastIndexOf(':');
-    const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
-    const port = Number(address.slice(colon + 1));
-    return new RpcClient({ host, port, name: this.self, key: this.serviceKey, maxFrameBytes });
   }
 }
 

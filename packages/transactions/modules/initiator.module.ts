@@ -10,6 +10,7 @@ import {
 import { Logger } from '#service-kit/logging/logger.js';
 import { configurableModule } from '#service-kit/modules/configurable-module.js';
 import { typedFactory } from '#service-kit/process/typed-factory.js';
+import { CallsModule } from '#service-kit/modules/calls.module.js';
 import { Audit } from '../audit/audit.js';
 import { CoordinatorClient, coordinatorClientProvider } from '../client/coordinator-client.js';
 import { ResumeLoop } from '../client/resume-loop.js';
@@ -36,6 +37,7 @@ const complete = ({ schema, ...options }: InitiatorOptions): InitiatorConfig =>
  * `ParticipantModule`, and `DatabaseModule` with `initiatorMigrations`.
  */
 @Module({
+  imports: [CallsModule],
   providers: [
     coordinatorClientProvider,
     typedFactory({

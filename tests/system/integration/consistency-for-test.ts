@@ -15,6 +15,7 @@ import { unary } from '#service-kit/grpc/unary-handler.js';
 import { ServiceServer } from '#service-kit/calls/service-server.js';
 import { Database, type Statement } from '#database/postgres/database.js';
 import { ProcessLife } from '#service-kit/process/process-life.js';
+import { CallsModule } from '#service-kit/modules/calls.module.js';
 import { createServiceForTest } from './service-for-test.js';
 
 const answerDeadlineMs = 30_000;
@@ -74,7 +75,7 @@ export class NumberService {
   ) {}
 
   static async start(database: DatabaseConfig): Promise<NumberService> {
-    @Module({ controllers: [NumberController] })
+    @Module({ imports: [CallsModule], controllers: [NumberController] })
     class NumberModule {}
     const variables = {
       TRISTATE_CONSISTENCY_WINDOW_MS: '60000',

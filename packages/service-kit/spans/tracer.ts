@@ -1,11 +1,22 @@
+import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import { currentScope, runInScope } from '../logging/correlation.js';
 import type { Span, SpanDescription, SpanOutcome, TraceHeaders } from '../logging/span.js';
-import type { TransactionSpans } from './transaction-spans.js';
+
+export interface TransactionTracer {
+  /** Follows the events that the process records for diagrams. */
+  noteEvent(event: ProtocolEvent, correlationId: string): void;
+  /** The parent of the work for an open transaction. */
+  parentFor(gid: string): Span | undefined;
+  /** Starts the span of a coordinator's message, and returns the headers for it. A repair has no open transaction. */
+  startMessage(message: TracedMessage, to: string): TraceHeaders | undefined;
+}
+
+export type TracedMessage = { gid: string; branch: number; phase: string; attempt: number };
 
 export interface Tracer {
   /** Starts the first span of a request in this process. Without a valid `traceparent` it begins a trace. */
   readonly start: (description: SpanDescription, correlationId: string, from: TraceHeaders) => Span;
-  readonly transactions: TransactionSpans;
+  readonly transactions: TransactionTracer;
   /** Sends the spans that wait, for a limited time. */
   readonly close: () => Promise<void>;
 }

@@ -1,6 +1,7 @@
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import { currentScope } from '../logging/correlation.js';
 import type { Span, SpanAttributes, SpanDescription, SpanOutcome, TraceHeaders } from '../logging/span.js';
+import type { TracedMessage, TransactionTracer } from './tracer.js';
 
 /** Beyond this number of open transactions, the span of the oldest ends with an unknown outcome. */
 const maxTransactions = 4_096;
@@ -23,7 +24,7 @@ interface SentMessage {
  * The spans of transactions, and of a coordinator's messages. They are found by the id of the transaction: timers,
  * streams and shared log writes drive a protocol, so its steps do not run in the scope of its request.
  */
-export class TransactionSpans {
+export class TransactionSpans implements TransactionTracer {
   private readonly open = new Map<string, OpenTransaction>();
   /** The latest unanswered message of each branch. */
   private readonly sent = new Map<string, SentMessage>();
@@ -34,7 +35,6 @@ export class TransactionSpans {
     private readonly consoleUrl: string | undefined,
   ) {}
 
-  /** Follows the events that the process records for diagrams. */
   noteEvent({ gid, what }: ProtocolEvent, correlationId: string): void {
     const scope = currentScope();
     const request = scope?.correlationId === correlationId ? scope.span : undefined;
@@ -55,18 +55,13 @@ export class TransactionSpans {
     if (isAsked || what.kind === 'began') this.begin(gid, request.startChild(this.describe(gid)));
   }
 
-  /** The parent of the work for an open transaction. */
   parentFor(gid: string): Span | undefined {
     const transaction = this.open.get(gid);
     if (transaction !== undefined) transaction.hasBegun = true;
     return transaction?.span;
   }
 
-  /** Starts the span of a coordinator's message, and returns the headers for it. A repair has no open transaction. */
-  startMessage(
-    { gid, branch, phase, attempt }: { gid: string; branch: number; phase: string; attempt: number },
-    to: string,
-  ): TraceHeaders | undefined {
+  startMessage({ gid, branch, phase, attempt }: TracedMessage, to: string): TraceHeaders | undefined {
     const key = `${gid}/${branch}`;
     this.endMessage(key, 'timeout');
     const span = (this.parentFor(gid) ?? currentScope()?.span)?.startChild({

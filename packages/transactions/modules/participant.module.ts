@@ -20,7 +20,7 @@ import { Audit, type Invariant } from '../audit/audit.js';
 import { BranchBook } from '../audit/branch-book.js';
 import type { BranchHandler } from '../participant/branch-handler.js';
 import { Branches } from '../participant/branches.js';
-import { serveParticipant, serveSingleBranches } from '../participant/participant-endpoint.js';
+import { serveParticipant } from '../participant/participant-endpoint.js';
 import { Participant } from '../participant/participant.js';
 import { requirePreparedTransactions } from '../participant/prepared-transactions.js';
 import { rehearseRepair, rehearseSequence } from '../participant/rehearse-repair.js';
@@ -112,8 +112,10 @@ export class ParticipantModule
       (request) => rehearseRepair({ service, participant, sql: database }, request),
       (request) => rehearseSequence({ service, participant, sql: database }, request),
     );
-    if (this.transport.peers.has('coordinator')) await serveParticipant(server, participant, logger);
-    else serveSingleBranches(server, { database, participant, trace });
+    if (this.transport.peers.has('coordinator')) return serveParticipant(server, participant, logger);
+    // Only the stages without a coordinator need it.
+    const { serveSingleBranches } = await import('../participant/single-branches-endpoint.js');
+    serveSingleBranches(server, { database, participant, trace });
   }
 
   onModuleDestroy(): Promise<void> {

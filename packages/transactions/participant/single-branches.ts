@@ -20,7 +20,7 @@ export interface SingleBranch {
   readonly sentAtUs: number;
 }
 
-interface BranchesParts {
+export interface BranchesParts {
   readonly database: Database;
   readonly participant: Pick<Participant, 'has' | 'handler'>;
   readonly trace: Trace;

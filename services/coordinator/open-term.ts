@@ -1,4 +1,5 @@
-import { contradictionCode, type Phase } from '#protocols/commit/messages.js';
+import { contradictionCode } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import { abortedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
 import { decisions, isRepairPhase } from '#transactions/participant/branch-message.js';
 import type { Failpoints } from '#service-kit/faults/failpoints.js';

@@ -1,7 +1,8 @@
 import pg from 'pg';
 import type { Logger } from '#service-kit/logging/logger.js';
 import type { ClusterRecord } from '#database/postgres/cluster-record.js';
-import { timings, type Action } from '#protocols/failover/cluster.js';
+import type { Action } from '#protocols/failover/cluster.js';
+import { timings } from '#protocols/failover/timings.js';
 import { Failover } from '#protocols/failover/failover.js';
 import { confirming, isInForce } from '#protocols/failover/synchronous-set.js';
 import { LeaseKeeper } from './domain/lease-keeper.js';

@@ -1,7 +1,7 @@
 import type { FailoverMode, SynchronousMode } from '#contract/choices.js';
 import { Problem } from '#contract/errors/problem.js';
 import type { Logger } from '#service-kit/logging/logger.js';
-import { timings } from '#protocols/failover/cluster.js';
+import { timings } from '#protocols/failover/timings.js';
 import { selectMode } from '#protocols/failover/protection.js';
 import { confirming, isSettled } from '#protocols/failover/synchronous-set.js';
 import { describeCluster, type ClusterView } from './domain/describe-cluster.js';

@@ -1,4 +1,5 @@
-import { settingsViewSchema, type SettingsChange, type SettingsView } from '#contract/control/settings.js';
+import type { SettingsChange } from '#contract/control/settings.js';
+import { settingsViewSchema, type SettingsView } from '#contract/control/fault-schemas.js';
 import type { AdminCalls } from './admin-calls.js';
 
 /** Settings of a running shop that an operator can change. */

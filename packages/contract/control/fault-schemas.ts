@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { faultLimits } from '../faults/fault.js';
 import { faultActions } from '#protocols/commit/failpoints.js';
 import type { ProtocolEvent, What } from '#protocols/trace/protocol-event.js';
+import { gidSchema } from '../gid.js';
+import { settingsSchema } from './settings.js';
 
 const { minTtlMs, maxTtlMs, minDurationMs, maxDurationMs, maxCount } = faultLimits;
 
@@ -63,8 +65,6 @@ export const pointListSchema = z.object({
 });
 
 export const newTraceSchema = z.strictObject({ correlationId: correlationIdSchema, ttlMs: ttlMsSchema });
-
-export const gidSchema = z.uuid().toLowerCase();
 
 const countSchema = z.int().min(0);
 
@@ -145,3 +145,7 @@ export const predictedRepairSchema = repairSchema.extend({
 });
 
 export const repairDryRunSchema = z.object({ repairs: z.array(predictedRepairSchema) });
+
+export const settingsViewSchema = z.object({ settings: settingsSchema, unreached: unreachedSchema });
+
+export type SettingsView = z.infer<typeof settingsViewSchema>;

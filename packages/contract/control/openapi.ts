@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { PathItems } from '../openapi/openapi.js';
-import { settingsSchema, settingsViewSchema } from './settings.js';
+import { settingsSchema } from './settings.js';
+import { settingsViewSchema } from './fault-schemas.js';
 import { balancingPaths } from './balancing-openapi.js';
 import { faultControlPaths } from './fault-openapi.js';
 import { memberPaths } from './member-openapi.js';

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { unreachedSchema } from './fault-schemas.js';
 
 const cacheProtections = z.strictObject({
   /** Caches that a product does not exist. */
@@ -27,10 +26,6 @@ export const settingsSchema = z
     overload: z.strictObject({ enabled: z.boolean() }).partial().optional(),
   })
   .meta({ id: 'Settings' });
-
-export const settingsViewSchema = z.object({ settings: settingsSchema, unreached: unreachedSchema });
-
-export type SettingsView = z.infer<typeof settingsViewSchema>;
 export type SettingsChange = z.infer<typeof settingsSchema>;
 export type CacheProtections = z.infer<typeof cacheProtections>;
 export type CacheProtection = keyof CacheProtections;

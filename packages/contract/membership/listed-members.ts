@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { detectorNames } from '#protocols/failure-detector/detector.js';
-import { memberStates } from '#protocols/failure-detector/member.js';
+import { memberStates } from '#protocols/failure-detector/member-view.js';
 import { sheddingStates, type View } from './view.js';
 
 const memberSchema = z.object({

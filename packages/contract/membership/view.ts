@@ -1,7 +1,6 @@
 import type { MembershipView as WireView } from '#generated/tristate/membership/v1/membership.js';
 import { detectorNames, type DetectorName } from '#protocols/failure-detector/detector.js';
-import { memberStates } from '#protocols/failure-detector/member.js';
-import type { MemberView as CoreMember } from '#protocols/failure-detector/membership.js';
+import { memberStates, type MemberView as CoreMember } from '#protocols/failure-detector/member-view.js';
 
 /** One process in the view of the control plane. */
 export interface MemberView extends CoreMember {

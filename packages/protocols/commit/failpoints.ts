@@ -1,4 +1,4 @@
-import { phases, type Phase } from './messages.js';
+import { phases, type Phase } from './phases.js';
 
 /** Participants of an order in the simulations. A running shop takes its participants from their declarations. */
 export const participantNames = ['inventory', 'account', 'order'] as const;

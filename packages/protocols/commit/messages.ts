@@ -4,37 +4,13 @@
  * effects in order.
  */
 
-/** Request to a participant about its branch. */
-export const phases = [
-  // saga, none
-  'apply',
-  // saga: undo the result of apply; TCC: release the reservation of try
-  'cancel',
-  // TCC
-  'try',
-  'confirm',
-  // 2PC; 3PC aborts in the same way
-  'prepare',
-  'commit',
-  'abort',
-  // 3PC
-  'can-commit',
-  'pre-commit',
-  'do-commit',
-] as const;
-export type Phase = (typeof phases)[number];
-
-/** Reason of an abort or a rejection; a stable code such as `insufficient-funds`. */
-export type AbortCode = string;
+import { invalidPayloadCode, type Phase, type AbortCode } from './phases.js';
 
 /** A participant cannot follow a decision, because it has carried out the opposite one. */
 export const contradictionCode = 'contradiction';
 
 /** A full coordinator has aborted the transaction instead of starting it. */
 export const overloadedCode = 'too-many-orders';
-
-/** A branch cannot be executed with its payload. */
-export const invalidPayloadCode = 'invalid-payload';
 
 const refusalCodes = [overloadedCode, 'unknown-participant', 'unknown-action', invalidPayloadCode] as const;
 export type RefusalCode = (typeof refusalCodes)[number];

@@ -2,16 +2,15 @@ import { assertNever, invariant } from '../assert.js';
 import {
   contradictionCode,
   retryDelayMs,
-  type AbortCode,
   type CommitProtocol,
   type Effect,
   type Event,
   type LogRecord,
-  type Phase,
   type Step,
   type Timer,
   type VotingPhases,
 } from './messages.js';
+import type { Phase, AbortCode } from './phases.js';
 
 /**
  * Common part of two-phase commit and TCC: all branches vote, the decision is logged, and it is sent to all

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { choosePrimary, type ChoiceInput } from './choose-primary.js';
-import { compareProgress, noSending, timings, type Memory, type Seen } from './cluster.js';
+import { compareProgress, noSending, type Memory, type Seen } from './cluster.js';
+import { timings } from './timings.js';
 
 const members = ['a', 'b', 'c', 'd'];
 const overAtMs = 10_000;

@@ -1,4 +1,5 @@
-import { compareProgress, timings, type Memory, type Seen } from './cluster.js';
+import { compareProgress, type Memory, type Seen } from './cluster.js';
+import { timings } from './timings.js';
 import { afterPromotion, assumeSet } from './protection.js';
 
 /** Failover that an operator has requested. */

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { timings, type Memory, type Seen } from './cluster.js';
+import type { Memory, Seen } from './cluster.js';
+import { timings } from './timings.js';
 import { keepsForAll, primary, replica, Watched } from './failover-for-test.js';
 
 const { leaseMs, marginMs, returnMs, stuckMs, strayMs } = timings;

@@ -1,5 +1,6 @@
 import { awaitedMembers, beginEpoch, choosePrimary, type Command } from './choose-primary.js';
-import { compareProgress, timings, type Action, type Memory, type Seen } from './cluster.js';
+import { compareProgress, type Action, type Memory, type Seen } from './cluster.js';
+import { timings } from './timings.js';
 import { Lease } from './lease.js';
 import { assumeSet, protectionOf, relyOnPrimary } from './protection.js';
 import { StrayReplicas } from './stray-replicas.js';

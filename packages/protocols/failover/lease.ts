@@ -1,4 +1,4 @@
-import { timings } from './cluster.js';
+import { timings } from './timings.js';
 
 /**
  * Lease of the primary, as the database failover counts it. Each renewal refers to an earlier reading of the lease, and

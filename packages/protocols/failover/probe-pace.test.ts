@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { timings } from './cluster.js';
+import { timings } from './timings.js';
 import { graceMs, ProbePace, probeTimings } from './probe-pace.js';
 
 test('two probes of a resting process fit into one lease, with time for a late response', () => {

@@ -1,4 +1,4 @@
-import { timings } from './cluster.js';
+import { timings } from './timings.js';
 
 export const probeTimings = {
   /** Interval of the probes of the primary while the process works. */

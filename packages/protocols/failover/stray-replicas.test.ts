@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { timings, type Seen } from './cluster.js';
+import type { Seen } from './cluster.js';
+import { timings } from './timings.js';
 import { keepsForAll, primary, Watched } from './failover-for-test.js';
 
 describe('a replica without progress', () => {

@@ -1,4 +1,5 @@
-import { isBeyondHelp, timings, type Seen } from './cluster.js';
+import { isBeyondHelp, type Seen } from './cluster.js';
+import { timings } from './timings.js';
 
 /** A replica that must be cloned. */
 export interface Stray {

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { noSending, timings, type Memory, type Seen, type Sending } from './cluster.js';
+import { noSending, type Memory, type Seen, type Sending } from './cluster.js';
+import { timings } from './timings.js';
 import { selectMode } from './protection.js';
 import { confirming, isInForce, SynchronousSet } from './synchronous-set.js';
 

@@ -1,4 +1,5 @@
-import { timings, type Memory, type Seen } from './cluster.js';
+import type { Memory, Seen } from './cluster.js';
+import { timings } from './timings.js';
 import { protectionOf, relyOnPrimary } from './protection.js';
 
 /** Changes of the synchronous replicas; empty if there are none. */

@@ -1,13 +1,7 @@
 import type { DetectorName } from './detector.js';
 import { PeriodicDetector, type PeriodicOptions } from './periodic.js';
 import { PhiAccrualDetector, type PhiAccrualOptions } from './phi-accrual.js';
-
-/**
- * alive: sends heartbeats. suspect: is silent, or its stream broke; it is probed, and still gets requests.
- * dead: evicted. leaving: has announced its end.
- */
-export const memberStates = ['alive', 'suspect', 'dead', 'leaving'] as const;
-export type MemberState = (typeof memberStates)[number];
+import type { MemberState } from './member-view.js';
 
 /** Content of a heartbeat. */
 export interface Heartbeat {

@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { defaultMembership } from './defaults.js';
-import type { Heartbeat, MemberState } from './member.js';
+import type { Heartbeat } from './member.js';
+import type { MemberState } from './member-view.js';
 import { Membership, type MembershipEffect, type MembershipOptions, type ProbeAnswer } from './membership.js';
 
 const { intervalMs, warmUpMs, slowStartMs, forgetMs } = defaultMembership;

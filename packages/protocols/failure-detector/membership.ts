@@ -1,7 +1,8 @@
 import { assertNever } from '../assert.js';
 import type { DetectorName } from './detector.js';
 import { Deaths } from './flap-damping.js';
-import { Member, type DetectorOptions, type Heartbeat, type MemberState } from './member.js';
+import { Member, type DetectorOptions, type Heartbeat } from './member.js';
+import type { MemberState, MemberView } from './member-view.js';
 import { slowStartShare } from './slow-start.js';
 
 export interface MembershipOptions extends DetectorOptions {
@@ -61,23 +62,6 @@ export type MembershipEffect =
     };
 
 export type DrainRefusal = 'unknown-member' | 'last-member';
-
-/** Member in the view that other processes receive. */
-export interface MemberView {
-  readonly name: string;
-  readonly service: string;
-  readonly httpAddress: string;
-  readonly grpcAddress: string;
-  readonly rpcAddress: string;
-  readonly state: MemberState;
-  readonly draining: boolean;
-  /** Share of the weight during the slow start; 1 afterwards. */
-  readonly slowStartShare: number;
-  /** The member reports an overload. */
-  readonly overloaded: boolean;
-  /** Set only for a canary: the percentage of requests for its service's canaries, as its heartbeats report it. */
-  readonly canaryPercent?: number | undefined;
-}
 
 /**
  * Members and their availability. It evaluates heartbeats, and probes suspected members directly, as SWIM

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { memberStates } from './member.js';
+import { memberStates } from './member-view.js';
 import { slowStartShare } from './slow-start.js';
 import { usableMembers, type Usable } from './usable-members.js';
 

@@ -1,5 +1,5 @@
 import { splitCanaries } from '../balancing/target.js';
-import type { MemberState } from './member.js';
+import type { MemberState } from './member-view.js';
 
 /** Fields that decide whether a member gets requests. */
 export interface Usable {

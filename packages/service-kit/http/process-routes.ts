@@ -2,7 +2,7 @@ import { Injectable, Optional } from '@nestjs/common';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods, RouteHandlerMethod } from 'fastify';
 import { z } from 'zod';
 import { selfActionSchema, type Pulse } from '#contract/console/pulse.js';
-import { gidSchema } from '#contract/control/fault-schemas.js';
+import { gidSchema } from '#contract/gid.js';
 import { sharedCluster } from '#contract/database/cluster-names.js';
 import { gateChangeSchema } from '#contract/gate.js';
 import { eventsPrefix } from '#contract/internal-paths.js';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { MemberState } from '#protocols/failure-detector/member.js';
+import type { MemberState } from '#protocols/failure-detector/member-view.js';
 import { MembershipView } from './members-view.js';
 import { asConfigured, type MemberView, type View } from '#contract/membership/view.js';
 import { KnownCallees } from '../balancing/known-callees.js';

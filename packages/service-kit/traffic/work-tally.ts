@@ -1,6 +1,6 @@
 import { classify, isWorthRetrying, type Classification } from '#contract/errors/outcome.js';
 import { Problem } from '#contract/errors/problem.js';
-import type { WorkReport } from '#protocols/balancing/outlier-detector.js';
+import type { Heartbeat } from '#generated/tristate/membership/v1/membership.js';
 
 /** True if the instance has failed at its work. Shed load, and work that is still pending, are no fault of the instance. */
 export function isInstanceFault(result: Classification): boolean {
@@ -37,7 +37,7 @@ class WorkTally {
     this.calls.ended += 1;
   }
 
-  take(): WorkReport {
+  take(): Pick<Heartbeat, 'served' | 'failed'> {
     const { served, failed } = this;
     this.served = this.failed = 0;
     return { served, failed };

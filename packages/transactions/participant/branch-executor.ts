@@ -1,7 +1,7 @@
 import { policyOf } from '#database/layout-policy.js';
 import { Problem } from '#contract/errors/problem.js';
 import { hasSqlState, sqlState } from '#database/postgres/sql-state.js';
-import { invalidPayloadCode } from '#protocols/commit/messages.js';
+import { invalidPayloadCode } from '#protocols/commit/phases.js';
 import { committedAloneCode } from '#protocols/commit/three-phase-commit/participant.js';
 import { Semaphore } from '#service-kit/overload/semaphore.js';
 import type { Clock } from '../runtime/clock.js';

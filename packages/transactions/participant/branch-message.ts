@@ -1,5 +1,5 @@
 import { Phase as WirePhase, type BranchRequest } from '#generated/tristate/participant/v1/participant.js';
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import { gidPattern, type Branch } from '../branches/branch.js';
 import { fromWire } from '../branches/formats.js';
 import type { FenceState } from './branch-handler.js';

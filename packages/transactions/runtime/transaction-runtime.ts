@@ -1,6 +1,7 @@
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
 import { assertNever, invariant } from '#protocols/assert.js';
-import type { CommitProtocol, Effect, Event, LogRecord, Outcome, Phase } from '#protocols/commit/messages.js';
+import type { CommitProtocol, Effect, Event, LogRecord, Outcome } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { Failpoint, LoggedStep } from '#protocols/commit/failpoints.js';
 import { InjectedFault, type Failpoints, type Hit } from '#service-kit/faults/failpoints.js';
 import type { What } from '#protocols/trace/protocol-event.js';

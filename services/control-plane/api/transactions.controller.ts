@@ -14,7 +14,8 @@ import { sourcesOf } from '../domain/repair-evidence.js';
 import { RepairTransaction } from '../domain/repair-transaction.js';
 import { inCausalOrder } from '../domain/transaction-events.js';
 import { outcomeOf, protocolOf } from '../domain/transaction-view.js';
-import { gidSchema, newRepairDryRunSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
+import { newRepairDryRunSchema, newTraceSchema } from '#contract/control/fault-schemas.js';
+import { gidSchema } from '#contract/gid.js';
 
 const maxWaitingRepairs = 100;
 /** Time for one service to rehearse the longest sequence of repairs. */

@@ -6,7 +6,8 @@ import { OutlierDetector } from '#protocols/balancing/outlier-detector.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import { defaultMembership, membershipFor, tickMs } from '#protocols/failure-detector/defaults.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
-import type { Heartbeat, MemberState } from '#protocols/failure-detector/member.js';
+import type { Heartbeat } from '#protocols/failure-detector/member.js';
+import type { MemberState } from '#protocols/failure-detector/member-view.js';
 import {
   Membership,
   type DrainRefusal,

@@ -8,12 +8,8 @@ import type { Log } from '#transactions/runtime/observers.js';
 import type { Ending, Transaction, TransactionRuntime } from '#transactions/runtime/transaction-runtime.js';
 import type { InDoubt } from './in-doubt.js';
 import type { Mismatch, RepairResult, Repairs } from './repair.js';
-import {
-  invalidPayloadCode,
-  isRefusal,
-  overloadedCode,
-  type RefusalCode,
-} from '#protocols/commit/messages.js';
+import { isRefusal, overloadedCode, type RefusalCode } from '#protocols/commit/messages.js';
+import { invalidPayloadCode } from '#protocols/commit/phases.js';
 import type { CoordinatorLog } from './coordinator-log.js';
 
 /** Why a branch cannot be sent. */

@@ -4,7 +4,8 @@ import { Metrics } from '#service-kit/metrics/metrics.js';
 import type { ProtocolEvent } from '#protocols/trace/protocol-event.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { LogRecord, Phase } from '#protocols/commit/messages.js';
+import type { LogRecord } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { CoordinatorLog, LoggedTransaction } from './coordinator-log.js';
 import { InDoubt, presumedAbortCode } from './in-doubt.js';
 

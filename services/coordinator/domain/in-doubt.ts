@@ -4,7 +4,8 @@ import { RecentTransactions } from '#transactions/runtime/recent-transactions.js
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { CommitProtocol, LogRecord, Outcome, Phase, RefusalCode } from '#protocols/commit/messages.js';
+import type { CommitProtocol, LogRecord, Outcome, RefusalCode } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { CoordinatorLog, LoggedTransaction } from './coordinator-log.js';
 
 /** The error code of a presumed abort, in which a transaction is aborted because the log has no decision for it. */

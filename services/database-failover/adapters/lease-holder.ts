@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { timings } from '#protocols/failover/cluster.js';
+import { timings } from '#protocols/failover/timings.js';
 import type { LeaseContent, LeaseHolder, LeaseReading } from '../domain/lease-keeper.js';
 import type { MemberLink } from './member-link.js';
 

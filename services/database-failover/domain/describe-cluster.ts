@@ -1,6 +1,6 @@
 import type { ClusterRecord } from '#database/postgres/cluster-record.js';
 import { formatLsn } from '#database/postgres/position.js';
-import { timings } from '#protocols/failover/cluster.js';
+import { timings } from '#protocols/failover/timings.js';
 import type { LossyFailover, Observation } from './observation.js';
 import type { ReplicaLag } from './replica-lags.js';
 

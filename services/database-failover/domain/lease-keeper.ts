@@ -1,5 +1,5 @@
 import type { Logger } from '#service-kit/logging/logger.js';
-import { timings } from '#protocols/failover/cluster.js';
+import { timings } from '#protocols/failover/timings.js';
 
 /** A reading of the lease on a server, and the times of request and response on the clock of the database failover. */
 export interface LeaseReading {

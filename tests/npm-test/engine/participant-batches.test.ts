@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jes
 import type { Database, Statement } from '#database/postgres/database.js';
 import type { Branch } from '#transactions/branches/branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import { batching } from '#service-kit/config/batching.js';
 import { Trace } from '#service-kit/trace/trace.js';
 import {

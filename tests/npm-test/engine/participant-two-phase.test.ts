@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Database } from '#database/postgres/database.js';
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { Branch } from '#transactions/branches/branch.js';
 import { branchesOfBatch } from '#transactions/participant/legacy-batches.js';
 import { threePhaseName } from '#transactions/participant/three-phase-branches.js';

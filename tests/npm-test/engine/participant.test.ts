@@ -4,7 +4,7 @@ import type { Branch } from '#transactions/branches/branch.js';
 import type { Participant } from '#transactions/participant/participant.js';
 import { requirePreparedTransactions } from '#transactions/participant/prepared-transactions.js';
 import type { Database } from '#database/postgres/database.js';
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import { confirmOrder } from '#services/order/adapters/confirm-order.js';
 import {
   balanceOf,

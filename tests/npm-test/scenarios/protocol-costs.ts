@@ -1,5 +1,6 @@
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { Effect, Event, Phase } from '#protocols/commit/messages.js';
+import type { Effect, Event } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 
 /** Cost of one transaction without message loss, counted by running the protocol. */
 export interface ProtocolCosts {

@@ -1,5 +1,6 @@
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { CommitProtocol, Effect, Event, LogRecord, Phase, Timer } from '#protocols/commit/messages.js';
+import type { CommitProtocol, Effect, Event, LogRecord, Timer } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import { describeState } from './describe-state.js';
 import { ParticipantScript } from './participant-script.js';
 import { RaftScript } from './raft-script.js';

@@ -1,6 +1,6 @@
 import { actionsAt, failpoints, type Failpoint, type FaultAction } from '#protocols/commit/failpoints.js';
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 
 export type ProvenProtocol = Exclude<CommitProtocolName, 'none'>;
 

@@ -1,6 +1,6 @@
 import { runsAll } from '../../support/run/runs-all.js';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { timings } from '#protocols/failover/cluster.js';
+import { timings } from '#protocols/failover/timings.js';
 import { ClusterForTest } from './cluster-for-test.js';
 import { askCluster, askService, believedEpoch, FailoverForTest } from './database-failover-for-test.js';
 

@@ -3,11 +3,11 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { Failure } from '#client/failure.js';
 import {
   clockOffsetRange,
-  describeDisturbance,
   isClockOffset,
   othersOf,
   type ListedDisturbance,
 } from '#contract/faults/disturbance.js';
+import { describeDisturbance } from '#contract/faults/describe-disturbance.js';
 import { formatOffset, parseOffset } from '#input/clock-offset.js';
 import { plainName } from '#input/names.js';
 import { Cleanup, withCleanup } from '#shop-access/cleanup.js';

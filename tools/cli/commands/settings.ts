@@ -1,11 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 
-import {
-  cacheProtectionNames,
-  settingsSchema,
-  type SettingsChange,
-  type SettingsView,
-} from '#contract/control/settings.js';
+import { cacheProtectionNames, settingsSchema, type SettingsChange } from '#contract/control/settings.js';
+import type { SettingsView } from '#contract/control/fault-schemas.js';
 import { hintSentenceFor } from '#input/hints.js';
 import { findName, plainName } from '#input/names.js';
 import { findShop } from '../find-shop.js';

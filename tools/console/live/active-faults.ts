@@ -3,7 +3,8 @@ import type { Fault } from '#client/faults-client.js';
 import type { ActiveFault } from '#contract/console/live.js';
 import { orderCorrelationPrefix } from '#contract/console/order-causes.js';
 import { serverName } from '#contract/database/cluster-names.js';
-import { describeDisturbance, type ListedDisturbance } from '#contract/faults/disturbance.js';
+import type { ListedDisturbance } from '#contract/faults/disturbance.js';
+import { describeDisturbance } from '#contract/faults/describe-disturbance.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 
 interface KnownFaults {

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { PlacedOrder, RecordedOrder } from '#contract/console/theatre.js';
 import type { FailingBranch } from '#contract/control/failing-branches.js';
-import { gidSchema } from '#contract/control/fault-schemas.js';
+import { gidSchema } from '#contract/gid.js';
 import { tellEffects, type ToldEffects } from '#protocols/trace/effect-words.js';
 import { effectsOf } from '#protocols/trace/effects.js';
 import { parse } from '../http/parse.js';

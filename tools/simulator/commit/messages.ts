@@ -1,4 +1,5 @@
-import type { AbortCode, Outcome, Phase } from '#protocols/commit/messages.js';
+import type { Outcome } from '#protocols/commit/messages.js';
+import type { Phase, AbortCode } from '#protocols/commit/phases.js';
 
 /** Messages of one order. The customer sends it again if the outcome stays unknown. */
 export type CommitMessage =

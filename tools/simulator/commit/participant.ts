@@ -1,4 +1,4 @@
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import {
   decide,
   silenceMs,

@@ -1,5 +1,6 @@
 import { assertNever } from '../../assert.js';
-import type { AbortCode, CommitProtocol, Effect, Event, Step } from '../messages.js';
+import type { CommitProtocol, Effect, Event, Step } from '../messages.js';
+import type { AbortCode } from '../phases.js';
 
 /**
  * No protocol: the coordinator calls the services one after another, and logs, retries and undoes nothing. It

@@ -1,13 +1,13 @@
 import { assertNever, invariant } from '../../assert.js';
 import {
   retryDelayMs,
-  type AbortCode,
   type CommitProtocol,
   type Effect,
   type Event,
   type LogRecord,
   type Step,
 } from '../messages.js';
+import type { AbortCode } from '../phases.js';
 
 /**
  * Saga (Garcia-Molina and Salem, "Sagas", SIGMOD 1987): a sequence of local transactions T1 … Tn, each with a

@@ -1,5 +1,5 @@
 import { assertNever } from '../../assert.js';
-import type { AbortCode } from '../messages.js';
+import type { AbortCode } from '../phases.js';
 
 /**
  * Participant of three-phase commit (Skeen, "Nonblocking Commit Protocols", SIGMOD 1981). Unlike in two-phase

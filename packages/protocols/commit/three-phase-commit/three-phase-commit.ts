@@ -1,15 +1,14 @@
 import { assertNever, invariant } from '../../assert.js';
 import {
   retryDelayMs,
-  type AbortCode,
   type CommitProtocol,
   type Effect,
   type Event,
   type LogRecord,
-  type Phase,
   type Step,
   type Timer,
 } from '../messages.js';
+import type { Phase, AbortCode } from '../phases.js';
 import { missingVoteCode } from '../vote-and-decide.js';
 import { abortedAloneCode, committedAloneCode } from './participant.js';
 

@@ -1,4 +1,5 @@
-import { timings, type Action, type Memory, type SynchronousMode } from '#protocols/failover/cluster.js';
+import type { Action, Memory, SynchronousMode } from '#protocols/failover/cluster.js';
+import { timings } from '#protocols/failover/timings.js';
 import type { Failover } from '#protocols/failover/failover.js';
 import { selectMode } from '#protocols/failover/protection.js';
 import { confirming, isInForce } from '#protocols/failover/synchronous-set.js';

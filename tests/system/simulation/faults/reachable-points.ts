@@ -5,7 +5,7 @@ import {
   type Failpoint,
   type LoggedStep,
 } from '#protocols/commit/failpoints.js';
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 
 const phasesOf: Readonly<Record<CommitProtocolName, readonly Phase[]>> = {
   saga: ['apply', 'cancel'],

@@ -1,4 +1,5 @@
-import type { LogRecord, Outcome, Phase } from '#protocols/commit/messages.js';
+import type { LogRecord, Outcome } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { BranchState, Watch } from '../shop/branch-state.js';
 import { branchCount, orderBranch, type Transaction } from '../shop/orders-to-place.js';
 import type { ParticipantDatabase } from '../shop/participant-database.js';

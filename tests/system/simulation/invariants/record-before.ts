@@ -1,5 +1,6 @@
 import type { CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { LogRecord, Phase } from '#protocols/commit/messages.js';
+import type { LogRecord } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 
 /**
  * Record that must be on disk before a message is sent, because the message depends on it.

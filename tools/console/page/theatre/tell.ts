@@ -1,5 +1,6 @@
 import { assertNever } from '#protocols/assert.js';
-import { phases, type LogRecord, type Phase } from '#protocols/commit/messages.js';
+import type { LogRecord } from '#protocols/commit/messages.js';
+import { phases, type Phase } from '#protocols/commit/phases.js';
 import type { ProtocolEvent, What } from '#protocols/trace/protocol-event.js';
 import type { Message } from '#protocols/trace/causal-order.js';
 import { customer } from '#protocols/trace/customer.js';

@@ -1,4 +1,4 @@
-import type { Phase } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { CommitMessage } from '#simulator/commit/messages.js';
 import type { Parts, Sentences, Words } from '../../shared/view/simulation.js';
 

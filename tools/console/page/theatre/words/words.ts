@@ -1,4 +1,5 @@
-import type { LogRecord, Phase } from '#protocols/commit/messages.js';
+import type { LogRecord } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { FaultAction } from '#protocols/commit/failpoints.js';
 import type { CallOutcome } from '#protocols/trace/protocol-event.js';
 

@@ -44,10 +44,5 @@ export function matchCluster(word: string, clusters: readonly string[]): string 
 export function groupByCluster<Member extends { readonly name: string }>(
   members: readonly Member[],
 ): Map<string, Member[]> {
-  const clusters = new Map<string, Member[]>();
-  for (const member of members) {
-    const cluster = clusterOfMember(member.name);
-    clusters.set(cluster, [...(clusters.get(cluster) ?? []), member]);
-  }
-  return clusters;
+  return Map.groupBy(members, ({ name }) => clusterOfMember(name));
 }

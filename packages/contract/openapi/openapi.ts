@@ -140,11 +140,7 @@ function describeProblems(
   { problems, problemBody = problemSchema }: Operation,
   components: SchemaComponents,
 ): object {
-  const byStatus = new Map<number, ErrorCode[]>();
-  for (const code of problems) {
-    const { http } = errorCodes[code];
-    byStatus.set(http, [...(byStatus.get(http) ?? []), code]);
-  }
+  const byStatus = Map.groupBy(problems, (code) => errorCodes[code].http);
   const content = { 'application/problem+json': { schema: components.convert(problemBody, 'output') } };
   const listed = Object.fromEntries(
     [...byStatus].map(([status, codes]) => [

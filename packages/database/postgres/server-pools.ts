@@ -8,11 +8,10 @@ export class ServerPools {
 
   /** The pool of one database, opened at its first use. */
   of(connectionString: string, size: number): ServerPool {
-    const found = this.pools.get(connectionString);
-    if (found !== undefined) return found;
-    const pool = new ServerPool({ ...this.parts, kind: 'cluster-member', connectionString, size });
-    this.pools.set(connectionString, pool);
-    return pool;
+    return this.pools.getOrInsertComputed(
+      connectionString,
+      () => new ServerPool({ ...this.parts, kind: 'cluster-member', connectionString, size }),
+    );
   }
 
   /** Closes all pools at once. The next use opens new ones. */

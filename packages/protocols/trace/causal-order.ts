@@ -34,12 +34,8 @@ const justAfterUs = 0.5;
  */
 export function causalOrder(events: readonly ProtocolEvent[]): Step[] {
   const ordered = inCausalOrder(distinctEvents(events));
-  const receipts = new Map<string, Received[]>();
-  for (const { event } of ordered) {
-    if (!isReceived(event)) continue;
-    const name = nameOf(event.what.from, event.what.sentAtUs);
-    receipts.set(name, [...(receipts.get(name) ?? []), event]);
-  }
+  const received = ordered.map(({ event }) => event).filter(isReceived);
+  const receipts = Map.groupBy(received, ({ what }) => nameOf(what.from, what.sentAtUs));
   const drawn = new Set<ProtocolEvent>();
   const seen = new Set<string>();
   const mergedReceipts = new Map<ProtocolEvent, Message>();

@@ -34,11 +34,8 @@ export function shareLookUps(): void {
   dns.promises.lookup = new Proxy(dns.promises.lookup, {
     apply(lookup, self, question: unknown[]): Promise<unknown> {
       const key = JSON.stringify(question);
-      const answer =
-        inFlight.get(key) ??
-        (Reflect.apply(lookup, self, question) as Promise<unknown>).finally(() => inFlight.delete(key));
-      inFlight.set(key, answer);
-      return answer;
+      const ask = (): Promise<unknown> => Reflect.apply(lookup, self, question) as Promise<unknown>;
+      return inFlight.getOrInsertComputed(key, () => ask().finally(() => inFlight.delete(key)));
     },
   });
 }

@@ -98,9 +98,7 @@ export class ActiveFaults implements Failpoints {
       acted: known?.acted ?? 0,
       ended: known?.ended ?? new AbortController(),
     };
-    const others = this.byPoint.get(fault.point);
-    if (others === undefined) this.byPoint.set(fault.point, [armed]);
-    else others.push(armed);
+    this.byPoint.getOrInsert(fault.point, []).push(armed);
   }
 
   /** Counts the occasion. @returns whether the fault acts on it */

@@ -156,13 +156,9 @@ export class GrpcClients extends GrpcStreams implements ServiceClients {
   }
 
   private clientOf(callee: Callee): Client {
-    const name = typeof callee === 'string' ? callee : callee.address;
-    const known = this.clients.get(name);
-    if (known !== undefined) return known;
-    const client =
-      typeof callee === 'string' ? this.connectTo(Client, callee) : this.connect(Client, [callee.address]);
-    this.clients.set(name, client);
-    return client;
+    return typeof callee === 'string'
+      ? this.clients.getOrInsertComputed(callee, () => this.connectTo(Client, callee))
+      : this.clients.getOrInsertComputed(callee.address, () => this.connect(Client, [callee.address]));
   }
 
   /** Only calls without a response are retried. Another instance would probably reject the call too. */

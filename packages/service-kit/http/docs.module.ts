@@ -40,9 +40,7 @@ const contents = new Map<string | URL, Buffer>();
 
 /** All responses share one copy of a file, so that a client that does not read costs no memory and no open file. */
 function contentOf(path: string | URL): Buffer {
-  const content = contents.get(path) ?? readFileSync(path);
-  contents.set(path, content);
-  return content;
+  return contents.getOrInsertComputed(path, () => readFileSync(path));
 }
 
 /** The kernel keeps up to 2 MB for each client that does not read its file. */

@@ -28,7 +28,7 @@ export function schemasByDatabase(
   for (const migration of migrations) {
     const context = contextNames.find((name) => name === migration.schema);
     for (const { database } of context === undefined ? [databases.first] : databases.shardsOf(context))
-      placed.set(database, [...(placed.get(database) ?? []), migration]);
+      placed.getOrInsert(database, []).push(migration);
   }
   return placed;
 }

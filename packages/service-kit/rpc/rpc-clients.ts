@@ -141,7 +141,8 @@ export class RpcClients extends RpcStreams implements ServiceClients {
     if (chosen === undefined)
       return { address: '', ended: { outcome: 'failure', code: 'unreachable', hasBegun: false } };
     const { address } = chosen;
-    const ended = await this.clientOf(address).call(method, request, {
+    const client = this.clients.getOrInsertComputed(address, () => this.connect(address));
+    const ended = await client.call(method, request, {
       remainingMs: endsAtMs - Date.now(),
       ...(avoided === undefined && { sendWithinMs: maxFirstWaitMs }),
       scope: formatScope(currentCallScope()),
@@ -153,14 +154,6 @@ export class RpcClients extends RpcStreams implements ServiceClients {
     if (ended.outcome === 'success' && ended.scope !== undefined)
       currentScope()?.requestReads?.merge(ended.scope);
     return { address, ended };
-  }
-
-  private clientOf(address: string): RpcClient {
-    const known = this.clients.get(address);
-    if (known !== undefined) return known;
-    const client = this.connect(address);
-    this.clients.set(address, client);
-    return client;
   }
 }
 

@@ -147,11 +147,7 @@ export class ThreePhaseBranches {
   }
 
   private markersOf({ schema }: BranchHandler): ThreePhaseMarkers {
-    const known = this.markers.get(schema);
-    if (known !== undefined) return known;
-    const markers = new ThreePhaseMarkers(schema);
-    this.markers.set(schema, markers);
-    return markers;
+    return this.markers.getOrInsertComputed(schema, () => new ThreePhaseMarkers(schema));
   }
 }
 

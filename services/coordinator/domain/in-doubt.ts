@@ -160,12 +160,9 @@ export class InDoubt {
     const { gid } = inquiry;
     const remembered = this.decided.get(gid);
     if (remembered !== undefined) return remembered;
-    let deciding = this.deciding.get(gid);
-    if (deciding === undefined) {
-      deciding = this.lookUpOrAbort(gid).finally(() => this.deciding.delete(gid));
-      this.deciding.set(gid, deciding);
-    }
-    return deciding;
+    return this.deciding.getOrInsertComputed(gid, () =>
+      this.lookUpOrAbort(gid).finally(() => this.deciding.delete(gid)),
+    );
   }
 
   private async lookUpOrAbort(gid: string): Promise<Decision | undefined> {

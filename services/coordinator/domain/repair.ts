@@ -91,12 +91,9 @@ export class Repairs {
    * Starts a repair, or joins the running repair of this transaction. The repair continues if the caller disconnects.
    */
   repair(gid: string, mismatch?: Mismatch): Promise<RepairResult> {
-    let running = this.running.get(gid);
-    if (running === undefined) {
-      running = this.run(gid, mismatch).finally(() => this.running.delete(gid));
-      this.running.set(gid, running);
-    }
-    return running;
+    return this.running.getOrInsertComputed(gid, () =>
+      this.run(gid, mismatch).finally(() => this.running.delete(gid)),
+    );
   }
 
   receive(gid: string, branch: number, phase: RepairPhase, answer: RepairAnswer): void {

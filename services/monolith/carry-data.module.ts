@@ -1,5 +1,5 @@
 import type { DatabaseConfig } from '#database/config.js';
-import { openContextDatabases, requireDatabases } from '#database/contexts/context-databases.js';
+import { openContextDatabases } from '#database/contexts/context-databases.js';
 import { withConnections, type Connect } from '#database/evolve/connections.js';
 import {
   countSettled,
@@ -96,12 +96,10 @@ function settleOrders(connect: Connect, { from, to, urlOf, logger }: CarryOption
   return withConnections(connect, async (connections) => {
     const ids = await findHalfDone(connections, from.orders);
     if (ids.length === 0) return noOrders;
-    const databases = requireDatabases(
-      openContextDatabases(
-        { name, database: contexts.account[0], contexts },
-        { level: 'strong', readYourWrites: 'token', windowMs: 0, waitMs: 0 },
-        { metrics: new Metrics({ service: name, process: name }), logger, currentReading: () => undefined },
-      ),
+    const databases = openContextDatabases(
+      { name, database: contexts.account[0], contexts },
+      { level: 'strong', readYourWrites: 'token', windowMs: 0, waitMs: 0 },
+      { metrics: new Metrics({ service: name, process: name }), logger, currentReading: () => undefined },
     );
     try {
       await resumeAll(ids, (id) =>

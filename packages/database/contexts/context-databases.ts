@@ -108,14 +108,14 @@ interface ProcessAccess {
   readonly currentReading: () => RequestReads | undefined;
 }
 
-/** Opens the configured databases; undefined in a process without data. */
 export function openContextDatabases(
   config: DatabasesConfig,
   consistency: ConsistencyConfig,
   { metrics, logger, currentReading }: ProcessAccess,
-): ContextDatabases | undefined {
+): ContextDatabases {
   const { database: only, contexts, name } = config;
-  if (only === undefined) return undefined;
+  if (only === undefined)
+    throw new Error('TRISTATE_DATABASE_URL is missing: this service keeps its data in PostgreSQL');
   const firstOfCluster = new Map<string | undefined, Database>();
   const open = (one: typeof only): Store => {
     const neighbour = firstOfCluster.get(one.cluster);
@@ -136,11 +136,4 @@ export function openContextDatabases(
       }),
     ),
   );
-}
-
-/** The databases of a process that requires them. */
-export function requireDatabases(databases: ContextDatabases | undefined): ContextDatabases {
-  if (databases === undefined)
-    throw new Error('TRISTATE_DATABASE_URL is missing: this service keeps its data in PostgreSQL');
-  return databases;
 }

@@ -1,11 +1,7 @@
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { ConsistencyConfig } from '#database/config.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
-import {
-  ContextDatabases,
-  openContextDatabases,
-  requireDatabases,
-} from '#database/contexts/context-databases.js';
+import { ContextDatabases, openContextDatabases } from '#database/contexts/context-databases.js';
 import { Database } from '#database/postgres/database.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import { readConsistencyConfig } from '../config/consistency-config.js';
@@ -84,13 +80,11 @@ async function open(
   logger = loggerOfNest('DatabaseModule'),
   health?: Health,
 ): Promise<ContextDatabases> {
-  const databases = requireDatabases(
-    openContextDatabases({ name, ...config.databases }, config.consistency, {
-      metrics,
-      logger,
-      currentReading,
-    }),
-  );
+  const databases = openContextDatabases({ name, ...config.databases }, config.consistency, {
+    metrics,
+    logger,
+    currentReading,
+  });
   const all = Array.from(
     schemasByDatabase(config.migrations, databases),
     ([database, migrations]) => new Schemas(database, migrations, logger),

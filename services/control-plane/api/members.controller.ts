@@ -14,8 +14,9 @@ import {
 import type { z } from 'zod';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
+import type { ListedMember } from '#contract/membership/listed-members.js';
 import type { View } from '#contract/membership/view.js';
-import { ServiceMembers, type MemberReport } from '../domain/service-members.js';
+import { ServiceMembers } from '../domain/service-members.js';
 import { Drains } from '../domain/drains.js';
 import {
   drainQuerySchema,
@@ -26,7 +27,7 @@ import {
 } from '#contract/control/member-schemas.js';
 
 interface Members extends Omit<View, 'members'> {
-  readonly members: readonly MemberReport[];
+  readonly members: readonly ListedMember[];
 }
 
 /** Lists members and their health, and drains them. */

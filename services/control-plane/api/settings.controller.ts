@@ -1,14 +1,10 @@
 import { Body, Controller, Get, Put, UseGuards } from '@nestjs/common';
 import { Problem } from '#contract/errors/problem.js';
 import { AdminGuard } from '#service-kit/http/admin-guard.js';
+import type { SettingsView } from '#contract/control/fault-schemas.js';
 import { settingsSchema, type SettingsChange } from '#contract/control/settings.js';
 import { StoredSettings } from '../adapters/stored-settings.js';
 import { ProcessControl } from '../process-control.js';
-
-interface SettingsView {
-  readonly settings: SettingsChange;
-  readonly unreached: readonly string[];
-}
 
 const withoutControlPlane =
   'This stage has no control plane, which changes settings in a running shop. The protections of the cache can be ' +

@@ -1,3 +1,5 @@
+import type { z } from 'zod';
+import type { balancingChangeSchema } from '#contract/control/balancing-openapi.js';
 import { findName } from '#input/names.js';
 import type { BalancingConfig } from '../config.js';
 import { adaptedFactor } from '#protocols/balancing/adaptive-weight.js';
@@ -29,15 +31,8 @@ interface BalancingSettingsOptions {
   readonly changed: () => void;
 }
 
-/** Absent fields keep their values. */
-export interface BalancingChange {
-  readonly frontDoor?: string | undefined;
-  readonly grpc?: string | undefined;
-  readonly adaptive?: boolean | undefined;
-  readonly eject?: boolean | undefined;
-  /** Weights by member; 100 is a full share. */
-  readonly weights?: Readonly<Record<string, number>> | undefined;
-}
+/** Absent fields keep their values. A weight of 100 is a full share. */
+export type BalancingChange = z.output<typeof balancingChangeSchema>;
 
 export interface BalancingRefusal {
   readonly code: 'unknown-strategy' | 'unknown-member' | 'weight-out-of-range';

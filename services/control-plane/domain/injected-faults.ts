@@ -1,5 +1,7 @@
 import { v7 as uuidv7 } from 'uuid';
+import type { z } from 'zod';
 import type { Fault as WireFault } from '#generated/tristate/control/v1/control.js';
+import type { faultSchema, newFaultSchema } from '#contract/control/fault-schemas.js';
 import { builtInDeclarations, participantsOf, type Declarations } from '#contract/declarations.js';
 import { defaultDurationMs, faultLimits, isFaultAction, serviceOf } from '#contract/faults/fault.js';
 import {
@@ -14,37 +16,10 @@ import type { AuditEntry, AuditLog } from './audit-log.js';
 import type { Target } from './targets.js';
 
 /** A requested fault, before validation of its failpoint, action and process. */
-export interface FaultRequest {
-  readonly point: string;
-  readonly action: string;
-  readonly ttlMs: number;
-  /** A process or a service. Absent: all processes with this failpoint. */
-  readonly process?: string | undefined;
-  readonly durationMs?: number | undefined;
-  readonly percent?: number | undefined;
-  readonly nth?: number | undefined;
-  readonly times?: number | undefined;
-  readonly correlationId?: string | undefined;
-}
+export type FaultRequest = z.output<typeof newFaultSchema>;
 
-/** A fault as returned by the API. */
-export interface FaultView {
-  readonly id: string;
-  readonly point: Failpoint;
-  readonly action: FaultAction;
-  readonly processes: readonly string[];
-  readonly ttlMs: number;
-  readonly leftMs: number;
-  readonly durationMs?: number;
-  readonly percent: number;
-  readonly nth: number;
-  /** Absent: no limit. */
-  readonly times?: number;
-  readonly correlationId?: string;
-  readonly addedAt: string;
-  /** How often the fault has been triggered, summed over all processes. */
-  readonly acted: number;
-}
+/** A fault as returned by the API. Without `times`, it has no limit. */
+export type FaultView = z.output<typeof faultSchema> & { readonly point: Failpoint };
 
 export type WhyEnded = 'time-is-up' | 'acted-often-enough' | 'removed';
 export type EndedFault = FaultView & { readonly ended: WhyEnded };
@@ -65,7 +40,7 @@ interface Held {
   readonly id: string;
   readonly point: Failpoint;
   readonly action: FaultAction;
-  readonly processes: readonly string[];
+  readonly processes: string[];
   readonly ttlMs: number;
   readonly endsAtMs: number;
   /** 0 for actions without a duration. */

@@ -1,13 +1,13 @@
 import type { HeartbeatConfig } from '../config.js';
 import type { Logger } from '#service-kit/logging/logger.js';
 import { canaryName } from '#contract/canaries.js';
+import type { ListedMember } from '#contract/membership/listed-members.js';
 import { asConfigured, type BalancingView, type Shedding, type View } from '#contract/membership/view.js';
 import { OutlierDetector } from '#protocols/balancing/outlier-detector.js';
 import { fullWeight } from '#protocols/balancing/strategy.js';
 import { defaultMembership, membershipFor, tickMs } from '#protocols/failure-detector/defaults.js';
 import type { DetectorName } from '#protocols/failure-detector/detector.js';
 import type { Heartbeat } from '#protocols/failure-detector/member.js';
-import type { MemberState } from '#protocols/failure-detector/member-view.js';
 import {
   Membership,
   type DrainRefusal,
@@ -42,33 +42,6 @@ interface ServiceMembersOptions {
   readonly nowMs?: () => number;
   /** Start time of this control plane, in epoch milliseconds. */
   readonly epoch?: number;
-}
-
-/** A member as reported to an operator, with the data behind its state. */
-export interface MemberReport {
-  readonly name: string;
-  readonly service: string;
-  readonly httpAddress: string;
-  readonly grpcAddress: string;
-  readonly rpcAddress: string;
-  readonly state: MemberState;
-  /** Time in the current state. */
-  readonly sinceMs: number;
-  readonly draining: boolean;
-  readonly ejected?: boolean | undefined;
-  readonly canaryPercent?: number | undefined;
-  readonly weight: number;
-  readonly slowStartShare: number;
-  readonly overloaded: boolean;
-  readonly phi: number;
-  readonly missedBeats: number;
-  readonly load: number;
-  readonly inFlight: number;
-  readonly eventLoopLagMs: number;
-  readonly version: string;
-  readonly incarnation: number;
-  /** Result of each detector, including the inactive one. */
-  readonly detectors: { readonly periodic: boolean; readonly phi: boolean };
 }
 
 /** Runs the membership core: provides the time, makes its probes, and publishes changes. */
@@ -169,7 +142,7 @@ export class ServiceMembers {
       }));
   }
 
-  report(): MemberReport[] {
+  report(): ListedMember[] {
     const nowMs = this.nowMs();
     const views = new Map(this.view().members.map((member) => [member.name, member]));
     return this.membership.list().flatMap((member) => {

@@ -1,49 +1,22 @@
+import type { z } from 'zod';
+import type { clusterSchema } from '#contract/database/schemas.js';
 import type { ClusterRecord } from '#database/postgres/cluster-record.js';
 import { formatLsn } from '#database/postgres/position.js';
 import { timings } from '#protocols/failover/timings.js';
 import type { LossyFailover, Observation } from './observation.js';
 import type { ReplicaLag } from './replica-lags.js';
 
-export interface MemberView {
-  readonly name: string;
-  readonly role: 'primary' | 'replica' | 'old-primary' | 'unreachable';
-  /** Position up to which the log is readable; null without a response. */
-  readonly lsn: string | null;
-  readonly lagBytes: number | null;
-  readonly lagMs: number | null;
-  /** Whether commits wait for it. */
-  readonly synchronous: boolean;
-  /** Configured delay of its replay. */
-  readonly delayMs: number;
-  /** Present if the member's open sessions respond, but the member accepts no new connections. */
-  readonly refusesConnections?: true;
-  /** Present if the member's container reports that it has no data. */
-  readonly isEmpty?: true;
-}
+type Cluster = z.output<typeof clusterSchema>;
+export type MemberView = Cluster['members'][number];
 
-export interface ClusterView {
-  readonly epoch: number;
-  /** Null while no server accepts writes. */
-  readonly primary: string | null;
-  readonly phase: ClusterRecord['phase'];
-  readonly mode: ClusterRecord['mode'];
-  readonly synchronous: ClusterRecord['synchronous'];
-  /** Number of replicas that can confirm a write now. */
-  readonly synchronousReplicas: number;
-  readonly leaseLeftMs: number;
-  readonly members: readonly MemberView[];
+/** The controller adds the names of the cluster and of this instance. */
+export interface ClusterView extends Omit<
+  Cluster,
+  'name' | 'failover' | 'lags' | 'history' | 'lossyFailovers'
+> {
   readonly lags: readonly ReplicaLag[];
   readonly history: ClusterRecord['history'];
-  /** Present while no server accepts writes, and no promotion is in progress. */
-  readonly waiting?: Waiting;
   readonly lossyFailovers: readonly LossyFailover[];
-}
-
-interface Waiting {
-  /** The primary of the record. It continues if it returns with its data. */
-  readonly lostPrimary: string;
-  /** The servers without which a promotion could lose acknowledged writes. */
-  readonly servers: readonly string[];
 }
 
 interface ClusterState {
@@ -74,7 +47,7 @@ export function describeCluster(state: ClusterState): ClusterView {
     lags,
     history,
     ...(state.isLeaseOver &&
-      phase !== 'failing-over' && { waiting: { lostPrimary: primary, servers: state.awaited } }),
+      phase !== 'failing-over' && { waiting: { lostPrimary: primary, servers: [...state.awaited] } }),
     lossyFailovers: lossyFailoversOf(state),
   };
 }

@@ -1,13 +1,8 @@
 import { v7 as uuidv7 } from 'uuid';
+import type { z } from 'zod';
+import type { lagSchema } from '#contract/database/schemas.js';
 
-export interface ReplicaLag {
-  readonly id: string;
-  readonly member: string;
-  /** Delay of the replica's replay. */
-  readonly lagMs: number;
-  readonly ttlMs: number;
-  readonly leftMs: number;
-}
+export type ReplicaLag = z.output<typeof lagSchema>;
 
 interface Held extends Omit<ReplicaLag, 'leftMs'> {
   readonly endsAtMs: number;

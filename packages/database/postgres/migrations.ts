@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,10 +11,18 @@ import { changeSchema } from './schema-change.js';
 /** dist/packages/database/postgres is four folders below the project. */
 export const projectRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 
-/** A relative path starts at this package if the folder exists there, and otherwise at the working folder. */
-function locate(directory: string): string {
-  const own = resolve(projectRoot, directory);
-  return existsSync(own) ? own : resolve(directory);
+/**
+ * A relative path starts at this package if the folder exists there, and otherwise at the working folder.
+ *
+ * @throws Error if neither has the folder
+ */
+export function locateMigrations(directory: string): string {
+  const places = [...new Set([resolve(projectRoot, directory), resolve(directory)])];
+  const found = places.find((place) => statSync(place, { throwIfNoEntry: false })?.isDirectory());
+  if (found !== undefined) return found;
+  throw new Error(
+    `There is no folder of migrations at ${places.join(' or ')}: correct "${directory}" in the option \`migrations\` of DatabaseModule`,
+  );
 }
 
 /** The swap, lock and backup files that editors and git leave beside a migration. */
@@ -48,7 +56,7 @@ export async function migrate(
       files.map((file) => load(file, () => (current = file)));
     const applied = await runner({
       dbClient: client,
-      dir: locate(directory),
+      dir: locateMigrations(directory),
       ignorePattern: [editorFiles.source, ...unwritten.map((file) => `^${RegExp.escape(file)}$`)].join('|'),
       migrationLoaderStrategies: [{ extensions: ['.sql'], loader }],
       direction: 'up',
@@ -129,11 +137,11 @@ export function hasStatements(sql: string): boolean {
  * recorded as applied, their statements would never run.
  */
 async function findUnwritten(applied: readonly { name: string }[], directory: string): Promise<string[]> {
-  const files = (await readdir(locate(directory))).filter((file) => !editorFiles.test(file));
+  const files = (await readdir(locateMigrations(directory))).filter((file) => !editorFiles.test(file));
   const unwritten: string[] = [];
   for (const file of files.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }))) {
     if (applied.some(({ name }) => name === basename(file, '.sql'))) break;
-    if (hasStatements(readTextFile(join(locate(directory), file), maxMigrationBytes))) break;
+    if (hasStatements(readTextFile(join(locateMigrations(directory), file), maxMigrationBytes))) break;
     unwritten.push(file);
   }
   return unwritten;
@@ -142,7 +150,7 @@ async function findUnwritten(applied: readonly { name: string }[], directory: st
 /** True if the rows of a migrations table name every file of `directory` that is to be applied. */
 export async function listsAllFiles(rows: readonly { name: string }[], directory: string): Promise<boolean> {
   const applied = new Set(rows.map(({ name }) => name));
-  const files = await readdir(locate(directory));
+  const files = await readdir(locateMigrations(directory));
   const unwritten = await findUnwritten(rows, directory);
   return files.every(
     (file) => editorFiles.test(file) || unwritten.includes(file) || applied.has(basename(file, '.sql')),

@@ -3,6 +3,7 @@ import type { ConsistencyConfig } from '#database/config.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
 import { ContextDatabases, openContextDatabases } from '#database/contexts/context-databases.js';
 import { Database } from '#database/postgres/database.js';
+import { locateMigrations } from '#database/postgres/migrations.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import { readConsistencyConfig } from '../config/consistency-config.js';
 import { readDatabaseConfig, type Databases, type DatabaseServer } from '../config/database-config.js';
@@ -27,11 +28,13 @@ abstract class DatabaseModuleConfig {
   abstract readonly migrations: readonly SchemaMigrations[];
 }
 
-const complete = ({ migrations = [], ...server }: DatabaseOptions): DatabaseModuleConfig => ({
-  databases: readDatabaseConfig(server),
-  consistency: readConsistencyConfig(),
-  migrations,
-});
+function complete({ migrations = [], ...server }: DatabaseOptions): DatabaseModuleConfig {
+  return {
+    databases: readDatabaseConfig(server),
+    consistency: readConsistencyConfig(),
+    migrations: migrations.map((schema) => ({ ...schema, directory: locateMigrations(schema.directory) })),
+  };
+}
 
 /** Connects to PostgreSQL, and migrates it. It also works without `ServiceModule`, in any Nest application. */
 @Module({

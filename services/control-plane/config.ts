@@ -12,7 +12,7 @@ import { json, onOff } from '#service-kit/config/environment-values.js';
 import { heartbeatIntervalMs } from '#service-kit/config/heartbeats-config.js';
 import type { InstanceConfig } from '#service-kit/config/instance-config.js';
 import type { Secrets } from '#service-kit/config/read-secrets.js';
-import { checked, readVariables } from '#service-kit/config/read-variables.js';
+import { checked, declareVariables } from '#service-kit/config/read-variables.js';
 import { retention } from '#service-kit/config/retention-value.js';
 import { readOwnStoreAccess } from '#service-kit/config/store-config.js';
 import type { TransportConfig } from '#service-kit/config/transport-config.js';
@@ -57,7 +57,7 @@ export abstract class ControlPlaneConfig {
   abstract readonly invariantsIntervalMs: number;
 }
 
-const variables = {
+const readVariables = declareVariables({
   TRISTATE_TOPOLOGY: json.pipe(topologySchema).optional(),
   TRISTATE_HEARTBEAT_INTERVAL_MS: heartbeatIntervalMs,
   TRISTATE_HEARTBEAT_DETECTOR: z.enum(detectorNames).default('phi-accrual'),
@@ -67,14 +67,14 @@ const variables = {
   TRISTATE_BALANCING_EJECT: onOff.default(false),
   TRISTATE_ORDER_RETENTION: retention.prefault('7d'),
   TRISTATE_INVARIANTS_INTERVAL_SECONDS: z.coerce.number().int().min(0).max(3_600).default(15),
-};
+});
 
 export function readControlPlaneConfig(
   { service, name, services }: InstanceConfig,
   { transport, peers, strategy, keepShare }: TransportConfig,
   secrets: Secrets,
 ): ControlPlaneConfig {
-  const env = readVariables(variables);
+  const env = readVariables();
   return {
     service,
     name,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { patienceVariables } from '#service-kit/config/environment-values.js';
-import { readVariables } from '#service-kit/config/read-variables.js';
+import { declareVariables } from '#service-kit/config/read-variables.js';
 
 export abstract class CoordinatorConfig {
   /** Transactions that the coordinator has in flight at once. */
@@ -11,11 +11,13 @@ export abstract class CoordinatorConfig {
   abstract readonly nodePatience: number;
 }
 
+const readVariables = declareVariables({
+  ...patienceVariables,
+  TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4_096),
+});
+
 export function readCoordinatorConfig(): CoordinatorConfig {
-  const env = readVariables({
-    ...patienceVariables,
-    TRISTATE_ORDER_MAX_IN_FLIGHT: z.coerce.number().int().min(1).max(100_000).default(4_096),
-  });
+  const env = readVariables();
   return {
     maxOpen: env.TRISTATE_ORDER_MAX_IN_FLIGHT,
     patience: env.TRISTATE_DATABASE_PATIENCE,

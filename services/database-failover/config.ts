@@ -8,7 +8,7 @@ import {
 import type { DatabaseConfig, DatabaseMember } from '#database/config.js';
 import { readDatabaseConfig } from '#service-kit/config/database-config.js';
 import { members, patienceVariables } from '#service-kit/config/environment-values.js';
-import { checked, readVariables } from '#service-kit/config/read-variables.js';
+import { checked, declareVariables } from '#service-kit/config/read-variables.js';
 import { readOwnStoreAccess } from '#service-kit/config/store-config.js';
 import type { StoreAccess } from '#service-kit/store/store-access.js';
 
@@ -44,7 +44,7 @@ export abstract class FailoverConfig {
   abstract readonly store?: StoreAccess | undefined;
 }
 
-const variables = {
+const readVariables = declareVariables({
   ...patienceVariables,
   TRISTATE_CLUSTER_RECORD: z.string('is missing: the database failover cannot keep its record').min(1),
   TRISTATE_EVOLVE_RECORD: z.string().min(1).optional(),
@@ -52,11 +52,11 @@ const variables = {
   TRISTATE_DATABASE_SYNCHRONOUS: z.enum(synchronousModes).optional(),
   TRISTATE_DATABASE_FAILOVER: z.enum(failoverModes).default('hot'),
   TRISTATE_DATABASE_LEASE: z.enum(['monotonic', 'wall-clock']).default('monotonic'),
-};
+});
 
 export const readFailoverConfig = (): FailoverConfig =>
   checked(() => {
-    const env = readVariables(variables);
+    const env = readVariables();
     const { database } = readDatabaseConfig({});
     if (database === undefined || database.members.length === 0)
       throw new Error('TRISTATE_DATABASE_MEMBERS is missing: there is no cluster to watch');

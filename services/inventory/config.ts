@@ -1,24 +1,26 @@
 import { z } from 'zod';
 import type { RedisConfig } from 'tristate-shop/cache';
 import { replicaLagLimit } from '#service-kit/config/environment-values.js';
-import { processEnvironment, readVariables } from '#service-kit/config/read-variables.js';
+import { declareVariables, processEnvironment } from '#service-kit/config/read-variables.js';
 
 export abstract class InventoryConfig {
   /** At startup, the service fills the catalogue up to this many products. */
   abstract readonly catalogueProducts: number;
 }
 
+const readVariables = declareVariables({
+  TRISTATE_CATALOGUE_PRODUCTS: z.coerce.number().int().min(194).max(50_000).default(194),
+});
+
 export function readInventoryConfig(): InventoryConfig {
-  const env = readVariables({
-    TRISTATE_CATALOGUE_PRODUCTS: z.coerce.number().int().min(194).max(50_000).default(194),
-  });
+  const env = readVariables();
   return { catalogueProducts: env.TRISTATE_CATALOGUE_PRODUCTS };
 }
 
 /** False in the stages before the cache. */
 export const hasRedis = (): boolean => processEnvironment()['TRISTATE_REDIS_URL'] !== undefined;
 
-const cacheVariables = {
+const readCacheVariables = declareVariables({
   TRISTATE_DATABASE_MAX_REPLICA_LAG_MS: replicaLagLimit,
   TRISTATE_REDIS_URL: z.url({
     protocol: /^rediss?$/,
@@ -32,11 +34,11 @@ const cacheVariables = {
     .optional(),
   TRISTATE_REDIS_PASSWORD_FILE: z.string().min(1).optional(),
   TRISTATE_REDIS_CA_FILE: z.string().min(1).optional(),
-};
+});
 
 /** Replicas with a larger lag than `maxReplicaLagMs` get no reads, so the cache loads no older value. */
 export function readCacheConfig(): { redis: RedisConfig; maxReplicaLagMs: number } {
-  const env = readVariables(cacheVariables);
+  const env = readCacheVariables();
   return {
     redis: {
       url: env.TRISTATE_REDIS_URL,

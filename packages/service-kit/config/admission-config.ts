@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { firstServedService, type ServiceName } from '#contract/service-names.js';
 import { onOff, orderDeadlineMs } from './environment-values.js';
-import { readVariables } from './read-variables.js';
+import { declareVariables } from './read-variables.js';
 
 /** Limits of the requests in flight in one process. Further requests wait, as long as their response would be in time. */
 export interface OverloadConfig {
@@ -30,8 +30,10 @@ export const overloadVariables = {
   TRISTATE_ORDER_DEADLINE_MS: orderDeadlineMs,
 };
 
+const readVariables = declareVariables(overloadVariables);
+
 export function readAdmissionConfig(options: AdmissionOptions): AdmissionConfig {
-  const env = readVariables(overloadVariables);
+  const env = readVariables();
   return {
     ordersInFlight: env.TRISTATE_OVERLOAD_ORDERS_IN_FLIGHT,
     readsInFlight: env.TRISTATE_OVERLOAD_READS_IN_FLIGHT,

@@ -10,7 +10,7 @@ import {
 } from '#database/config.js';
 import { parameters, sslModes } from '#database/postgres/connection-options.js';
 import { externalAddress, json, members as memberList, replicaLagLimit } from './environment-values.js';
-import { readVariables, type Environment } from './read-variables.js';
+import { declareVariables, type Environment } from './read-variables.js';
 
 /** `account=account;orders=order_1,order_2`: names of databases by context */
 const contextsSchema = z.string().transform((text, context) => {
@@ -51,7 +51,7 @@ const serversSchema = json.pipe(
   ),
 );
 
-const variables = {
+const readVariables = declareVariables({
   TRISTATE_DATABASE_URL: databaseUrl.optional(),
   TRISTATE_DATABASE_PASSWORD_FILE: z.string().optional(),
   TRISTATE_DATABASE_CONTEXTS: contextsSchema.optional(),
@@ -61,7 +61,7 @@ const variables = {
   TRISTATE_DATABASE_MEMBERS: memberList.default([]),
   TRISTATE_DATABASE_READ_ADDRESS: externalAddress.optional(),
   TRISTATE_DATABASE_MAX_REPLICA_LAG_MS: replicaLagLimit,
-};
+});
 
 export interface DatabaseServer {
   /** `postgres://USER:PASSWORD@HOST:PORT/DATABASE` of a server of your own. Default: the service's database in the shop. */
@@ -96,7 +96,7 @@ export interface Databases {
 
 /** @throws Error if a password has no file, the file cannot be read, or the clusters contradict each other */
 export function readDatabaseConfig(server: DatabaseServer, environment?: Environment): Databases {
-  const env = readVariables(variables, environment);
+  const env = readVariables(environment);
   const { url, poolSize = env.TRISTATE_DATABASE_POOL_SIZE } = server;
   const maxReplicaLagMs = env.TRISTATE_DATABASE_MAX_REPLICA_LAG_MS;
   if (!Number.isInteger(poolSize) || poolSize < 2)

@@ -6,7 +6,7 @@ import type { PlannedCanaries } from '#contract/canaries.js';
 import type { Declarations } from '#contract/declarations.js';
 import { overloadVariables, type OverloadConfig } from './admission-config.js';
 import { canaries, consoleUrl, declarations, keepShare } from './environment-values.js';
-import { readVariables, type Environment } from './read-variables.js';
+import { declareVariables, type Environment } from './read-variables.js';
 
 /**
  * Configuration of the process that writes nginx's configuration, if nginx runs in a container of its own.
@@ -63,7 +63,7 @@ const networks = z
   .transform((text) => text.split(/[\s,]+/).filter((part) => part !== ''))
   .pipe(z.array(z.union([z.ipv4(), z.cidrv4()], 'must be an IPv4 address, or a network such as 10.0.0.0/8')));
 
-const variables = {
+const readVariables = declareVariables({
   TRISTATE_FRONT_DOOR_FOLDER: z.string().min(1),
   TRISTATE_FRONT_DOOR_ONCE: z.enum(['yes', 'no']).default('no'),
   TRISTATE_FRONT_DOOR_SIGNAL: z.enum(['yes', 'no']).default('yes'),
@@ -80,11 +80,11 @@ const variables = {
   TRISTATE_CONSOLE_URL: consoleUrl,
   TRISTATE_CONTROL_PLANE_URL: z.url({ protocol: /^https?$/ }).optional(),
   TRISTATE_SECRETS_DIR: z.string().min(1),
-};
+});
 
 /** @throws Error that lists all invalid keys and missing secrets */
 export function readFrontDoorConfig(environment?: Environment): FrontDoorConfig {
-  const env = readVariables(variables, environment);
+  const env = readVariables(environment);
   const url = env.TRISTATE_CONTROL_PLANE_URL;
   return Object.freeze({
     folder: env.TRISTATE_FRONT_DOOR_FOLDER,

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { readVariables } from './read-variables.js';
+import { declareVariables } from './read-variables.js';
 
 export abstract class HeartbeatsConfig {
   /** It must be the interval that the control plane expects. Default: 200. */
@@ -12,11 +12,13 @@ export type HeartbeatsOptions = Partial<HeartbeatsConfig>;
 
 export const heartbeatIntervalMs = z.coerce.number().int().min(20).max(10_000).default(200);
 
+const readVariables = declareVariables({
+  TRISTATE_HEARTBEAT_INTERVAL_MS: heartbeatIntervalMs,
+  TRISTATE_MAX_TURN_WAIT_SECONDS: z.coerce.number().int().min(0).max(3_600).default(0),
+});
+
 export function readHeartbeatsConfig(options: HeartbeatsOptions): HeartbeatsConfig {
-  const env = readVariables({
-    TRISTATE_HEARTBEAT_INTERVAL_MS: heartbeatIntervalMs,
-    TRISTATE_MAX_TURN_WAIT_SECONDS: z.coerce.number().int().min(0).max(3_600).default(0),
-  });
+  const env = readVariables();
   return {
     intervalMs: env.TRISTATE_HEARTBEAT_INTERVAL_MS,
     maxTurnWaitMs: env.TRISTATE_MAX_TURN_WAIT_SECONDS * 1_000,

@@ -3,7 +3,7 @@ import type { Declarations } from '#contract/declarations.js';
 import type { ServiceName } from '#contract/service-names.js';
 import type { Address } from '#database/config.js';
 import { address, consoleUrl, declarations } from './environment-values.js';
-import { readVariables, type Environment } from './read-variables.js';
+import { declareVariables, type Environment } from './read-variables.js';
 import { readTracingConfig, type TracingConfig } from './tracing-config.js';
 import { readVersion, withRelease } from './version.js';
 
@@ -63,6 +63,7 @@ const variables = {
   TRISTATE_CONSOLE_URL: consoleUrl,
   TRISTATE_LOG_LEVEL: logLevel,
 };
+const readVariables = declareVariables(variables);
 
 export const notDeclared = (service: ServiceName): string =>
   `${service} is not declared: add it to \`services\` in the values, which set TRISTATE_SERVICES`;
@@ -73,7 +74,7 @@ export function readInstanceConfig(
 ): InstanceConfig {
   if (!Object.keys(variables).some((name) => name in environment))
     throw new Error(`${service} runs inside a shop: start it with \`npx tristate up --values FILE\``);
-  const env = readVariables(variables, environment);
+  const env = readVariables(environment);
   if ((env.TRISTATE_SERVICE ?? service) !== service)
     throw new Error(`TRISTATE_SERVICE is ${env.TRISTATE_SERVICE}, but this is the ${service} process`);
   if (!Object.hasOwn(env.TRISTATE_SERVICES, service)) throw new Error(notDeclared(service));

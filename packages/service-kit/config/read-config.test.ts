@@ -43,6 +43,17 @@ describe('the configuration of a module', () => {
     ]);
   });
 
+  it('lists the invalid variables of other modules too, but not their missing variables', () => {
+    const environment = { TRISTATE_TRANSPORT: 'pigeon', TRISTATE_DATABASE_POOL_SIZE: '1' };
+    expect(() => readTransport(environment)).toThrow(
+      /^The configuration is wrong:\n {2}TRISTATE_TRANSPORT: .*\n {2}TRISTATE_DATABASE_POOL_SIZE: .*$/,
+    );
+  });
+
+  it('ignores the invalid variable of a module that the process does not use', () => {
+    expect(readTransport({ TRISTATE_DATABASE_POOL_SIZE: '1' }).transport).toBe('grpc');
+  });
+
   it('takes an option before its variable', () => {
     expect(readTransportConfig({ transport: 'in-process' }, complete).transport).toBe('in-process');
     const url = 'postgres://me:secret@own:5432/mine';

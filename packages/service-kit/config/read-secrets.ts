@@ -6,7 +6,7 @@ import { publicKeyOf, signingKeyOf, userKeysOf, type KeyFile } from '#contract/k
 import { serviceNamePattern } from '#contract/declarations.js';
 import type { ServiceName } from '#contract/service-names.js';
 import { json } from './environment-values.js';
-import { readVariables } from './read-variables.js';
+import { declareVariables } from './read-variables.js';
 
 /** The secrets of one service. It has only those keys that it uses. */
 export abstract class Secrets {
@@ -31,9 +31,10 @@ export abstract class AuthConfig {
 
 export type AuthOptions = Partial<AuthConfig>;
 
+const readVariables = declareVariables({ TRISTATE_SECRETS_DIR: z.string().min(1) });
+
 export const readAuthConfig = ({ secretsFolder }: AuthOptions): AuthConfig => ({
-  secretsFolder:
-    secretsFolder ?? readVariables({ TRISTATE_SECRETS_DIR: z.string().min(1) }).TRISTATE_SECRETS_DIR,
+  secretsFolder: secretsFolder ?? readVariables().TRISTATE_SECRETS_DIR,
 });
 
 /** @throws Error that names a missing or invalid file */

@@ -18,21 +18,29 @@ export function checked<Config>(read: () => Config): Config {
   }
 }
 
+/** The variables of all modules that this process has loaded. */
+const declared: Record<string, z.core.$ZodType> = {};
+
 /**
- * Parses the variables of one module.
- *
- * @throws ConfigurationError that lists all invalid variables
+ * Returns the parser of one module's variables. The first module with an invalid variable ends the start, so the parser's
+ * ConfigurationError also lists the invalid values of the other modules.
  */
-export function readVariables<Shape extends z.ZodRawShape>(
+export function declareVariables<Shape extends z.ZodRawShape>(
   shape: Shape,
-  environment: Environment = process.env,
-): z.output<z.ZodObject<Shape>> {
-  const parsed = z.object(shape).safeParse(environment);
-  const bad = [
-    ...findUnknownVariables(environment),
-    ...(parsed.error?.issues ?? []).map((issue) => `${issue.path.join('.')}: ${issue.message}`),
-  ];
-  if (!parsed.success || bad.length > 0)
-    throw new ConfigurationError(`The configuration is wrong:\n  ${bad.join('\n  ')}`);
-  return parsed.data;
+): (environment?: Environment) => z.output<z.ZodObject<Shape>> {
+  Object.assign(declared, shape);
+  return (environment = process.env) => {
+    const parsed = z.object(shape).safeParse(environment);
+    const unknown = findUnknownVariables(environment);
+    if (parsed.success && unknown.length === 0) return parsed.data;
+    // A module may be loaded and unused, so only its own parser reports a missing variable.
+    const others = Object.entries(declared).filter(
+      ([name]) => !(name in shape) && environment[name] !== undefined,
+    );
+    const errors = [parsed.error, z.object(Object.fromEntries(others)).safeParse(environment).error];
+    const invalid = errors
+      .flatMap((error) => error?.issues ?? [])
+      .map(({ path, message }) => `${path.join('.')}: ${message}`);
+    throw new ConfigurationError(`The configuration is wrong:\n  ${[...unknown, ...invalid].join('\n  ')}`);
+  };
 }

@@ -4,7 +4,7 @@ import { createSecureContext } from 'node:tls';
 import { z } from 'zod';
 import type { StoreAccess } from '../store/store-access.js';
 import { storeUrls } from './environment-values.js';
-import { readVariables } from './read-variables.js';
+import { declareVariables } from './read-variables.js';
 
 const optionalText = z.string().min(1).optional();
 
@@ -24,8 +24,9 @@ export const storeVariables = z.object({
 
 type StoreVariables = z.infer<typeof storeVariables>;
 
-export const readOwnStoreAccess = (): StoreAccess | undefined =>
-  readStoreAccess(readVariables(storeVariables.shape));
+const readVariables = declareVariables(storeVariables.shape);
+
+export const readOwnStoreAccess = (): StoreAccess | undefined => readStoreAccess(readVariables());
 
 /** Undefined without a store. @throws Error if a file is unusable, or the variables contradict each other */
 export function readStoreAccess(env: StoreVariables): StoreAccess | undefined {

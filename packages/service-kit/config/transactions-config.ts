@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { protocolNames, type ProtocolName } from '#contract/choices.js';
 import { onOff, orderDeadlineMs } from './environment-values.js';
-import { readVariables, type Environment } from './read-variables.js';
+import { declareVariables, type Environment } from './read-variables.js';
 import { hasPeer } from './transport-config.js';
 
 export abstract class TransactionsConfig {
@@ -15,17 +15,17 @@ export abstract class TransactionsConfig {
 
 export type TransactionsOptions = Partial<TransactionsConfig>;
 
-const variables = {
+const readVariables = declareVariables({
   TRISTATE_ORDER_PROTOCOL: z.enum(protocolNames).default('saga'),
   TRISTATE_ORDER_ALLOW_UNSAFE_PROTOCOLS: onOff.default(false),
   TRISTATE_ORDER_DEADLINE_MS: orderDeadlineMs,
-};
+});
 
 export function readTransactionsConfig(
   options: TransactionsOptions,
   environment?: Environment,
 ): TransactionsConfig {
-  const env = readVariables(variables, environment);
+  const env = readVariables(environment);
   return {
     defaultProtocol: env.TRISTATE_ORDER_PROTOCOL,
     // Without a coordinator, the protocol of a request has no effect.

@@ -6,7 +6,7 @@ import type { Address } from '#database/config.js';
 import { clientStrategies, type ClientStrategy } from '#protocols/balancing/strategy.js';
 import { address, canaries, declarations, keepShare } from './environment-values.js';
 import { notDeclared } from './instance-config.js';
-import { readVariables, type Environment } from './read-variables.js';
+import { declareVariables, type Environment } from './read-variables.js';
 
 export abstract class TransportConfig {
   /** How the services call each other. `in-process`: all services share one process. Default: `grpc`. */
@@ -41,7 +41,7 @@ const peers = z
     return map;
   });
 
-const variables = {
+const readVariables = declareVariables({
   TRISTATE_TRANSPORT: z.enum(remoteTransports).default('grpc'),
   TRISTATE_CALL_ADDRESS: address.optional(),
   TRISTATE_PEERS: peers,
@@ -49,10 +49,10 @@ const variables = {
   TRISTATE_CANARIES: canaries,
   TRISTATE_BALANCING_GRPC: z.enum(clientStrategies).default('round-robin'),
   TRISTATE_HEARTBEAT_KEEP_SHARE: keepShare,
-};
+});
 
 export function readTransportConfig(options: TransportOptions, environment?: Environment): TransportConfig {
-  const env = readVariables(variables, environment);
+  const env = readVariables(environment);
   const unknown = env.TRISTATE_PEERS.keys().find((name) => !Object.hasOwn(env.TRISTATE_SERVICES, name));
   if (unknown !== undefined) throw new Error(`TRISTATE_PEERS: ${notDeclared(unknown)}`);
   return {

@@ -12,7 +12,9 @@ export function variablesByReader(files, page) {
     ({ path }) => /^(packages|services|tools|bootstrap)\/.*\.(ts|mjs)$/.test(path) && !isTest(path),
   );
   const ofProcesses = new Map(
-    schemaDefaults(code.filter(({ text }) => text.includes("from 'zod'") || text.includes('readVariables('))),
+    schemaDefaults(
+      code.filter(({ text }) => text.includes("from 'zod'") || text.includes('declareVariables(')),
+    ),
   );
   const compose = files.find(({ path }) => path === 'docker-compose.yml').text;
   const ofCompose = new Map(

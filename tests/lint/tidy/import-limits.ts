@@ -16,7 +16,7 @@ export const importLimits: readonly ImportLimit[] = [
     maxLines: 3_000,
     without: ['@grpc/grpc-js', 'pg', 'fastify', '@nestjs/platform-fastify'],
   },
-  { entry: 'examples/shipping/main.ts', maxLines: 22_000 },
+  { entry: 'examples/shipping/main.ts', maxLines: 19_400 },
 ];
 
 export function importLimitFindings(sources: SourceFile[], { entry, maxLines }: ImportLimit): Finding[] {

@@ -1,12 +1,9 @@
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { ConsistencyConfig } from '#database/config.js';
 import { ConsistentReader } from '#database/consistency/consistent-reader.js';
-import {
-  ContextDatabases,
-  openContextDatabases,
-  requireDatabases,
-} from '#database/contexts/context-databases.js';
+import { ContextDatabases, openContextDatabases } from '#database/contexts/context-databases.js';
 import { Database } from '#database/postgres/database.js';
+import { locateMigrations } from '#database/postgres/migrations.js';
 import { untilReachable } from '#database/postgres/wait-for-start.js';
 import { readConsistencyConfig } from '../config/consistency-config.js';
 import { readDatabaseConfig, type Databases, type DatabaseServer } from '../config/database-config.js';
@@ -31,11 +28,13 @@ abstract class DatabaseModuleConfig {
   abstract readonly migrations: readonly SchemaMigrations[];
 }
 
-const complete = ({ migrations = [], ...server }: DatabaseOptions): DatabaseModuleConfig => ({
-  databases: readDatabaseConfig(server),
-  consistency: readConsistencyConfig(),
-  migrations,
-});
+function complete({ migrations = [], ...server }: DatabaseOptions): DatabaseModuleConfig {
+  return {
+    databases: readDatabaseConfig(server),
+    consistency: readConsistencyConfig(),
+    migrations: migrations.map((schema) => ({ ...schema, directory: locateMigrations(schema.directory) })),
+  };
+}
 
 /** Connects to PostgreSQL, and migrates it. It also works without `ServiceModule`, in any Nest application. */
 @Module({
@@ -84,13 +83,11 @@ async function open(
   logger = loggerOfNest('DatabaseModule'),
   health?: Health,
 ): Promise<ContextDatabases> {
-  const databases = requireDatabases(
-    openContextDatabases({ name, ...config.databases }, config.consistency, {
-      metrics,
-      logger,
-      currentReading,
-    }),
-  );
+  const databases = openContextDatabases({ name, ...config.databases }, config.consistency, {
+    metrics,
+    logger,
+    currentReading,
+  });
   const all = Array.from(
     schemasByDatabase(config.migrations, databases),
     ([database, migrations]) => new Schemas(database, migrations, logger),

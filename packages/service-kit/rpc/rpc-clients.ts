@@ -14,6 +14,7 @@ import {
   type CallSettings,
   type OpenedStream,
   type ServiceClients,
+  type ServiceStreams,
   type StreamSource,
 } from '../calls/service-clients.js';
 import { servedByKey } from '../grpc/stream-endpoint.js';
@@ -33,21 +34,45 @@ const maxFirstWaitMs = 250;
 
 type Attempt<Reply> = { readonly address: string; readonly ended: Outcome<Reply> };
 
+export class RpcStreams implements ServiceStreams {
+  constructor(
+    private readonly serviceKey: string,
+    readonly self: string,
+  ) {}
+
+  /** Each source has a connection of its own: a long message delays no other stream. */
+  streamsTo<Request, Reply>(
+    address: string,
+    method: StreamMethod<Request, Reply>,
+  ): StreamSource<Request, Reply> {
+    const client = this.connect(address);
+    return { address, client, open: () => openStream(client, method) };
+  }
+
+  protected connect(address: string): RpcClient {
+    const colon = address.lastIndexOf(':');
+    const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
+    const port = Number(address.slice(colon + 1));
+    return new RpcClient({ host, port, name: this.self, key: this.serviceKey, maxFrameBytes });
+  }
+}
+
 /**
  * Calls the other services over the RPC of this repository. Its callees report calls that never began. Such a call
  * has no effect, so that it is retried even if it is not idempotent.
  */
-export class RpcClients implements ServiceClients {
+export class RpcClients extends RpcStreams implements ServiceClients {
   private readonly budget = new RetryBudget();
   private readonly balancer: Balancer;
   private readonly clients = new Map<string, RpcClient>();
 
   constructor(
-    private readonly serviceKey: string,
+    serviceKey: string,
     private readonly metrics: Metrics,
     readonly callees: Callees,
-    readonly self: string,
+    self: string,
   ) {
+    super(serviceKey, self);
     this.balancer = new Balancer(callees, self, metrics);
   }
 
@@ -87,15 +112,6 @@ export class RpcClients implements ServiceClients {
     return result;
   }
 
-  /** Each source has a connection of its own: a long message delays no other stream. */
-  streamsTo<Request, Reply>(
-    address: string,
-    method: StreamMethod<Request, Reply>,
-  ): StreamSource<Request, Reply> {
-    const client = this.connect(address);
-    return { address, client, open: () => openStream(client, method) };
-  }
-
   close(): void {
     for (const client of this.clients.values()) client.close();
     this.clients.clear();
@@ -125,7 +141,8 @@ export class RpcClients implements ServiceClients {
     if (chosen === undefined)
       return { address: '', ended: { outcome: 'failure', code: 'unreachable', hasBegun: false } };
     const { address } = chosen;
-    const ended = await this.clientOf(address).call(method, request, {
+    const client = this.clients.getOrInsertComputed(address, () => this.connect(address));
+    const ended = await client.call(method, request, {
       remainingMs: endsAtMs - Date.now(),
       ...(avoided === undefined && { sendWithinMs: maxFirstWaitMs }),
       scope: formatScope(currentCallScope()),
@@ -137,21 +154,6 @@ export class RpcClients implements ServiceClients {
     if (ended.outcome === 'success' && ended.scope !== undefined)
       currentScope()?.requestReads?.merge(ended.scope);
     return { address, ended };
-  }
-
-  private clientOf(address: string): RpcClient {
-    const known = this.clients.get(address);
-    if (known !== undefined) return known;
-    const client = this.connect(address);
-    this.clients.set(address, client);
-    return client;
-  }
-
-  private connect(address: string): RpcClient {
-    const colon = address.lastIndexOf(':');
-    const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
-    const port = Number(address.slice(colon + 1));
-    return new RpcClient({ host, port, name: this.self, key: this.serviceKey, maxFrameBytes });
   }
 }
 

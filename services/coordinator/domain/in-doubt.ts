@@ -4,7 +4,8 @@ import { RecentTransactions } from '#transactions/runtime/recent-transactions.js
 import type { Transaction } from '#transactions/runtime/transaction-runtime.js';
 import type { Trace } from '#service-kit/trace/trace.js';
 import { commitProtocols, type CommitProtocolName } from '#protocols/commit/catalogue.js';
-import type { CommitProtocol, LogRecord, Outcome, Phase, RefusalCode } from '#protocols/commit/messages.js';
+import type { CommitProtocol, LogRecord, Outcome, RefusalCode } from '#protocols/commit/messages.js';
+import type { Phase } from '#protocols/commit/phases.js';
 import type { CoordinatorLog, LoggedTransaction } from './coordinator-log.js';
 
 /** The error code of a presumed abort, in which a transaction is aborted because the log has no decision for it. */
@@ -159,12 +160,9 @@ export class InDoubt {
     const { gid } = inquiry;
     const remembered = this.decided.get(gid);
     if (remembered !== undefined) return remembered;
-    let deciding = this.deciding.get(gid);
-    if (deciding === undefined) {
-      deciding = this.lookUpOrAbort(gid).finally(() => this.deciding.delete(gid));
-      this.deciding.set(gid, deciding);
-    }
-    return deciding;
+    return this.deciding.getOrInsertComputed(gid, () =>
+      this.lookUpOrAbort(gid).finally(() => this.deciding.delete(gid)),
+    );
   }
 
   private async lookUpOrAbort(gid: string): Promise<Decision | undefined> {

@@ -21,7 +21,7 @@ import { Customer, listProducts, plentifulProducts, ShopClient, type Product } f
 import { waitUntil } from '../wait-until.js';
 import { buildRelease, buildsFolder, copyRelease, useCurrentProgram } from '../../releases/build-release.js';
 import { readLiveSurface } from '../../releases/read-live-surface.js';
-import { lastRelease, readSurface, releases } from '../../releases/read-surface.js';
+import { lastRelease, releases } from '../../releases/read-surface.js';
 import { formatRecord, recordFile, withoutAnnounced } from '../../releases/recorded-surface.js';
 
 jest.setTimeout(900_000);
@@ -29,7 +29,10 @@ const deadlineMs = 120_000;
 const protocols = ['2pc', '3pc', 'tcc', 'saga'];
 
 it(`has the recorded surface of ${lastRelease}`, async () => {
-  expectGenerated(recordFile, formatRecord(await readSurface(buildRelease(lastRelease))));
+  // The release's own reader knows where that release keeps its commands.
+  const folder = buildRelease(lastRelease);
+  const { readSurface } = await import(join(folder, 'dist/tests/system/releases/read-surface.js'));
+  expectGenerated(recordFile, formatRecord(await readSurface(folder)));
 });
 
 describe.each(releases)('the release %s', (commit) => {

@@ -2,9 +2,19 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 
 import { alone } from '../shared/alone.mjs';
-import { hashFiles, isCheckout, listFiles, listSources, readStamp, root } from '../shared/folders.mjs';
+import {
+  hashFiles,
+  isCheckout,
+  listFiles,
+  listFolders,
+  listSources,
+  readStamp,
+  root,
+  SOURCE_FOLDERS,
+} from '../shared/folders.mjs';
 import { withImports } from './imports.mjs';
-import { findPackagesWork } from '../install/packages.mjs';
+import { isNoteCurrent, writeNote } from './set-up-note.mjs';
+import { findPackagesWork, PACKAGES_STAMP } from '../install/packages.mjs';
 import { allEnded, Failure, runCommand } from '../shared/run-command.mjs';
 
 const TYPES_STAMP = 'generated/.stamp';
@@ -12,11 +22,12 @@ const BUILD_STAMP = 'dist/.stamp';
 const VALUES = 'charts/tristate/values.yaml';
 const DECLARATIONS = 'generated/declarations.ts';
 
+const GENERATOR = 'node_modules/ts-proto/package.json';
 const TYPES_TEMPLATES = ['bootstrap/build/buf.gen.yaml', 'bootstrap/build/buf.gen.store.yaml'];
 
 /**
- * Brings packages, generated types and the build up to date. A part that is up to date costs a hash of its
- * sources, and is reported only when `verbose`. With `buildsApart`, a child process builds: the compilers would stay in
+ * Brings packages, generated types and the build up to date. A part that is up to date costs at most a hash of
+ * its sources, and is reported only when `verbose`. With `buildsApart`, a child process builds: the compilers would stay in
  * the memory of this process. With `isPaced`, that child pauses while all cores are busy. With `isForShop`, the
  * packages for tests and lint may be missing afterwards.
  */
@@ -28,12 +39,30 @@ export async function setUp(progress, options = {}) {
     ['types from proto/', findTypesWork],
     ['build', buildsApart ? () => findBuilderWork(isPaced) : findBuildWork],
   ];
+  // The note does not tell whether the packages for tests and lint are installed.
+  const isNoted = isForShop && isNoteCurrent();
+  const checkedAtMs = Date.now();
   for (const [title, findWork] of parts) {
     // Another process may have finished the work by the time that it is this one's turn.
-    if (findWork()) await progress.step(title, (report) => alone(() => findWork()?.(report)));
+    if (!isNoted && findWork()) await progress.step(title, (report) => alone(() => findWork()?.(report)));
     else if (verbose) progress.line(`✓ ${title}  up to date`);
   }
+  // A part that had work has a new stamp, which prevents the note.
+  if (isForShop && !isNoted) writeNote(listCheckedPaths(), checkedAtMs);
 }
+
+/** All that decides whether a part has work. */
+const listCheckedPaths = () => [
+  ...new Set([
+    PACKAGES_STAMP,
+    TYPES_STAMP,
+    BUILD_STAMP,
+    GENERATOR,
+    ...typesInputs(),
+    ...buildInputs(listSources()),
+  ]),
+  ...[...SOURCE_FOLDERS, 'proto', 'bootstrap', 'charts/tristate/stages'].flatMap(listFolders),
+];
 
 /**
  * Does the part of `setUp` that a program needs to start from its modules. The packages must be installed.
@@ -81,15 +110,16 @@ function requireBuild() {
   );
 }
 
+const typesInputs = () => [
+  ...listFiles('proto', '.proto'),
+  ...TYPES_TEMPLATES,
+  VALUES,
+  'bootstrap/build/descriptors.mjs',
+];
+
 function findTypesWork() {
-  const generator = JSON.parse(readFileSync(join(root, 'node_modules/ts-proto/package.json'), 'utf8'));
-  const inputs = [
-    ...listFiles('proto', '.proto'),
-    ...TYPES_TEMPLATES,
-    VALUES,
-    'bootstrap/build/descriptors.mjs',
-  ];
-  const wanted = hashFiles(inputs, generator.version);
+  const generator = JSON.parse(readFileSync(join(root, GENERATOR), 'utf8'));
+  const wanted = hashFiles(typesInputs(), generator.version);
   if (readStamp(TYPES_STAMP) === wanted) return undefined;
   return async () => {
     // What is removed from proto/ goes from generated/ too; the rest is overwritten in place, for tsc --watch.
@@ -121,17 +151,19 @@ function findBuilderWork(isPaced) {
   return () => runCommand(process.execPath, ['bootstrap/build/builder.mjs'], { cwd: root, isPaced });
 }
 
+const buildInputs = (sources) => [
+  ...sources,
+  ...pageFiles(),
+  ...chartFiles(),
+  ...listFiles('bootstrap', '.mjs'),
+  'tsconfig.json',
+  'package.json',
+  'package-lock.json',
+];
+
 export function findBuildWork() {
   const sources = listSources();
-  const wanted = hashFiles([
-    ...sources,
-    ...pageFiles(),
-    ...chartFiles(),
-    ...listFiles('bootstrap', '.mjs'),
-    'tsconfig.json',
-    'package.json',
-    'package-lock.json',
-  ]);
+  const wanted = hashFiles(buildInputs(sources));
   if (readStamp(BUILD_STAMP) === wanted) return undefined;
   return async () => {
     await compile(sources);

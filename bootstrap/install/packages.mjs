@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { hashFiles, readStamp, root } from '../shared/folders.mjs';
 import { runCommand } from '../shared/run-command.mjs';
 
-const PACKAGES_STAMP = 'node_modules/.tristate-packages';
+export const PACKAGES_STAMP = 'node_modules/.tristate-packages';
 
 /** The options from `--include` on override what NODE_ENV or an outer npm passes down, as in `npm install --global .`. */
 const INSTALL_OPTIONS = [

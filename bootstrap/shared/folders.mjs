@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,13 +27,22 @@ export function listFiles(folder, ending) {
   return found.sort();
 }
 
+/** @param {string} folder @returns {string[]} the folder, even if it is missing, and those in which `listFiles` looks */
+export function listFolders(folder) {
+  const absolute = join(root, folder);
+  const entries = existsSync(absolute) ? readdirSync(absolute, { withFileTypes: true }) : [];
+  const inner = entries.filter((entry) => entry.isDirectory() && entry.name !== 'node_modules');
+  return [folder, ...inner.flatMap(({ name }) => listFolders(join(folder, name)))];
+}
+
 /** Folders with TypeScript sources, as in tsconfig.json and tsconfig.test.json. */
 export const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'tools', 'examples', 'bench', 'tests'];
 
 export const listSources = () => SOURCE_FOLDERS.flatMap((folder) => listFiles(folder, '.ts'));
 
 export function hashFiles(paths, extra = '') {
-  const hash = createHash('sha256').update(extra);
+  // An import would load Web Crypto too, for each command.
+  const hash = process.getBuiltinModule('node:crypto').createHash('sha256').update(extra);
   for (const path of paths) {
     hash.update(`\0${path}\0`).update(readFileSync(join(root, path)));
   }

@@ -11,23 +11,33 @@ export async function runTool(
   requireNode();
   (await import('./safe-output.mjs')).printSafely();
   (await import('./own-command.mjs')).printOwnCommand();
+  const isForShop = entry.startsWith('bundle/');
+  const needsParts = usesParts(args);
+  // Loading the set-up would take a tenth of a short command's time.
+  const isReady = isForShop && !needsParts && (await import('../build/set-up-note.mjs')).isNoteCurrent();
+  if (!isReady) await prepare(args, { needsParts, toStderr, verbose, isForShop });
+  const { main } = await import(`../../dist/${entry}`);
+  // A service runs by itself.
+  await main?.(args);
+}
+
+/**
+ * @param {string[]} args
+ * @param {{ needsParts: boolean, toStderr: boolean, verbose: boolean, isForShop: boolean }} options
+ */
+async function prepare(args, { needsParts, toStderr, ...options }) {
   const { newProgress } = await import('./progress.mjs');
   const { tell } = await import('./run-command.mjs');
   const { setUp, setUpWithServers } = await import('../build/set-up.mjs');
 
   // Only a command's own result belongs on its output.
   const progress = newProgress(toStderr ? { stream: process.stderr } : {});
-  const options = { verbose, isForShop: entry.startsWith('bundle/') };
   try {
-    if (usesParts(args))
-      await setUpWithServers(progress, { ...options, buildsApart: true, stage: stageOf(args) });
+    if (needsParts) await setUpWithServers(progress, { ...options, buildsApart: true, stage: stageOf(args) });
     else await setUp(progress, options);
   } catch (error) {
     tell(error);
   }
-  const { main } = await import(`../../dist/${entry}`);
-  // A service runs by itself.
-  await main?.(args);
 }
 
 /** @param {string[]} args @returns {number | undefined} the stage that `up` is asked for */

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { Failure } from '#client/failure.js';
-import { Release } from '#kube/release.js';
 import { kubeOption } from './options.js';
 
 /** `doctor` checks the cluster before a release exists, `forward` opens its own tunnel, and the others need no front door. */
@@ -25,6 +24,8 @@ export async function openRelease(program: Command, command: Command): Promise<v
   }
   if (command.getOptionValueSource('url') === 'cli' || command.getOptionValueSource('state') === 'cli')
     throw new Failure('--kube already names the shop: leave --url and --state out.');
+  // Loaded late, so that a command without `--kube` starts sooner.
+  const { Release } = await import('#kube/release.js');
   const release = await Release.find(address);
   command.setOptionValue('release', release);
   command.setOptionValue('url', await release.openFrontDoor());

@@ -2,7 +2,8 @@
 import { serverName, shortClusterName } from '#contract/database/cluster-names.js';
 import type { Cluster } from './database-client.js';
 
-const list = new Intl.ListFormat('en');
+/** A function, because the first formatter of a process loads ICU's list of locales, which slows down a command. */
+const listOf = (names: readonly string[]): string => new Intl.ListFormat('en').format(names);
 
 /** Returns one notice if a cluster runs with `none`. */
 export function describeAsynchronous(clusters: readonly Cluster[]): string[] {
@@ -11,7 +12,7 @@ export function describeAsynchronous(clusters: readonly Cluster[]): string[] {
   const loss =
     clusters.length > 1 ? 'confirmed orders, or a debit while its order stays' : 'confirmed orders';
   return [
-    `synchronous is none on ${list.format(names)}: a failover can lose ${loss}. ` +
+    `synchronous is none on ${listOf(names)}: a failover can lose ${loss}. ` +
       '`tristate database synchronous flush` prevents that.',
   ];
 }
@@ -51,7 +52,7 @@ export function describeWaiting(cluster: Cluster): string[] {
         ]
       : [];
   const awaited = servers.includes(lostPrimary) ? [] : servers;
-  const others = awaited.length > 0 ? `, or for ${list.format(awaited)}` : '';
+  const others = awaited.length > 0 ? `, or for ${listOf(awaited)}` : '';
   const reason =
     servers.length === 0
       ? 'No replica responds.'
@@ -59,6 +60,6 @@ export function describeWaiting(cluster: Cluster): string[] {
   const force = `If that data is gone for good: \`tristate database failover --force${option}\`.`;
   return [
     `The cluster waits for its primary ${lostPrimary}${others}. ${reason}`,
-    `Start ${awaited.length > 0 ? `${lostPrimary} or ${list.format(awaited)}` : lostPrimary} again, with the data. ${replicas.length > 0 ? force : ''}`.trimEnd(),
+    `Start ${awaited.length > 0 ? `${lostPrimary} or ${listOf(awaited)}` : lostPrimary} again, with the data. ${replicas.length > 0 ? force : ''}`.trimEnd(),
   ];
 }

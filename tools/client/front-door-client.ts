@@ -5,10 +5,10 @@ import { lossOfError } from '#contract/errors/loss-of-error.js';
 import { classify, isWorthRetrying, type Classification, type Ending } from '#contract/errors/outcome.js';
 import { problemSchema } from '#contract/errors/problem-schema.js';
 import { Failure } from './failure.js';
-import { resendingFetch } from './resending-fetch.js';
+import { fetchOnce, resendingFetch, type ResponseHeaders } from './resending-fetch.js';
 
 /** How a call ended, with its outcome and cause by the rule of the contract. */
-export type Answer = Classification & Ending & (Result | NoResult) & { readonly headers?: Headers };
+export type Answer = Classification & Ending & (Result | NoResult) & { readonly headers?: ResponseHeaders };
 
 interface Result {
   readonly kind: 'answer';
@@ -43,7 +43,7 @@ const defaultTimeoutMs = 15_000;
 /** Response as received. */
 export interface ShopResponse {
   readonly status: number;
-  readonly headers: Headers;
+  readonly headers: ResponseHeaders;
   readonly text: string;
   /** Text parsed as JSON; the text itself if it is not JSON. */
   readonly body: unknown;
@@ -107,7 +107,7 @@ export class FrontDoorClient {
     timeoutMs,
     reusesConnection,
   }: Call): Promise<ShopResponse> {
-    const response = await (reusesConnection ? fetch : resendingFetch)(new URL(path, this.url), {
+    const response = await (reusesConnection ? fetchOnce : resendingFetch)(new URL(path, this.url), {
       method,
       headers: {
         ...(body !== undefined && { 'content-type': 'application/json' }),

@@ -38,8 +38,8 @@ describe('resendingFetch', () => {
     const url = await startClosing(1);
     server.on('request', () => server.close());
     const error: unknown = await resendingFetch(url).catch((reason: unknown) => reason);
-    expect(error).toMatchObject({ cause: { code: expect.stringMatching(/^(UND_ERR_SOCKET|ECONNRESET)$/) } });
-    await expect(resendingFetch(url)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
+    expect(error).toMatchObject({ code: 'ECONNRESET' });
+    await expect(resendingFetch(url)).rejects.toMatchObject({ code: 'ECONNREFUSED' });
   });
 
   it('does not send a request again if it is not idempotent', async () => {
@@ -76,7 +76,7 @@ describe('resendingFetch', () => {
     expect(await (await resendingFetch(await startClosing(4))).text()).toBe('ok');
     server.close();
     server.closeAllConnections();
-    await expect(resendingFetch(await startClosing(9))).rejects.toThrow('fetch failed');
+    await expect(resendingFetch(await startClosing(9))).rejects.toThrow('socket hang up');
     expect(requests).toBe(5);
   });
 });

@@ -73,7 +73,8 @@ const english: AvailabilityWords = {
   because: (statement, reasons) => `${statement}: ${reasons.join('; ')}`,
   although: (statement, reasons) => `${statement}, although ${reasons.join(', and ')}`,
   sentences: (all) => all.map((one) => `${one.charAt(0).toUpperCase()}${one.slice(1)}.`).join(' '),
-  and: (items) => new Intl.ListFormat('en-GB').format(items),
+  // Without `Intl.ListFormat`, whose first use would take a tenth of the time of `tristate status`.
+  and: (items) => [items.slice(0, -1).join(', '), items.at(-1)].filter(Boolean).join(' and '),
 };
 
 const chinese: AvailabilityWords = {

@@ -8,7 +8,6 @@ import { findShop } from '../find-shop.js';
 import { openCustomer } from '../open-customer.js';
 import { addShopOptions, printJson, wholeNumber } from '../options.js';
 import type { NewOrder, PlacedOrder, CustomerSession } from '#client/customer-session.js';
-import { explainOrder } from '../explain-order.js';
 import { addOutcomeOptions, protocolOption, type OutcomeOptions } from '../outcome-options.js';
 
 interface OrderOptions extends OutcomeOptions {
@@ -66,6 +65,8 @@ async function order(options: OrderOptions): Promise<void> {
   const customer = await openCustomer(shop, options.user, Math.round(options.timeout * 1000));
   const skus = options.sku ?? (await listSkus(shop.frontDoor));
   if (staged) {
+    // Loaded late, so that a plain order starts sooner.
+    const { explainOrder } = await import('../explain-order.js');
     await explainOrder({ control: shop.control, customer }, newOrder(options, skus), {
       ...options,
       faults,

@@ -1,9 +1,6 @@
+import { readdirSync } from 'node:fs';
 import type { Command } from 'commander';
 
-import { findSets, type Volume } from '#backup/aside-sets.js';
-import { volumesOf } from '#backup/containers/container-shop.js';
-import { KubernetesShop } from '#backup/containers/kubernetes.js';
-import { volumeOf } from '#backup/machine/servers.js';
 import { describeAsynchronous, describeWaiting } from '#client/cluster-notices.js';
 import type { Cluster } from '#client/database-client.js';
 import { inspectRemoteShop, type InspectedProcess } from '#client/inspect-remote-shop.js';
@@ -16,8 +13,6 @@ import type { NodeState } from '#contract/console/pulse.js';
 import { describeVersion } from '#contract/canaries.js';
 import { busyPercent, formatCores, quotaMethodTexts, type MachineLoads } from '#contract/machines.js';
 import { formatOffset } from '#input/clock-offset.js';
-import { readEvolveRecord } from '#launcher/evolve/evolve-record.js';
-import { restartCommand } from '#launcher/evolve/opened-data.js';
 import {
   inspectShop,
   lacksActiveCoordinator,
@@ -28,12 +23,15 @@ import {
 import { isAlive } from '#launcher/system/process-table.js';
 import { describeInterruptedRestore } from '#launcher/state/restore-note.js';
 import { findLostStateFolder, readRunRecord, type RunRecord } from '#launcher/state/run-record.js';
-import { findStateFolder, stateArgument, type StateFolder } from '#launcher/state/state-folder.js';
-import { commandAt, type Place } from '../backup-place.js';
+import {
+  dataFolderOf,
+  findStateFolder,
+  stateArgument,
+  type StateFolder,
+} from '#launcher/state/state-folder.js';
 import { findLaunchedShop, findShop } from '../find-shop.js';
 import { addShopOptions, printJson, type ShopOptions } from '../options.js';
 import { alignColumns } from '#rendering/text-table.js';
-import { describeSpace } from '../reports/aside-text.js';
 import { withState } from '../suggested-state.js';
 
 type FoundProcess = ShopStatus['processes'][number];
@@ -68,19 +66,14 @@ async function describeFormerData({
   release,
   json,
 }: ShopOptions): Promise<string | undefined> {
-  const describe = async (place: Place, volumes: readonly Volume[]): Promise<string | undefined> => {
-    const sets = await findSets(volumes);
-    return sets.length === 0
-      ? undefined
-      : `\n${describeSpace(sets)} To list or delete sets: ${commandAt(place)(['aside'])}`;
-  };
   if (json) return undefined;
-  if (release !== undefined) {
-    const shop = new KubernetesShop(release, undefined);
-    return describe({ kind: 'kubernetes', shop, release }, volumesOf(await shop.open()));
-  }
+  // Loading the code of backups and starting its shell would slow down each `status`, and most shops have no sets.
+  const load = () => import('../reports/aside-space.js');
+  if (release !== undefined) return (await load()).describeSetsOfRelease(release);
   const state = url === undefined ? findStateFolder(path) : undefined;
-  return state && describe({ kind: 'machine', state: path }, [volumeOf(state)]);
+  if (state === undefined || !readdirSync(dataFolderOf(state)).some((name) => name.includes('aside-')))
+    return undefined;
+  return (await load()).describeSetsOfFolder(state, path);
 }
 
 /** Prints what endangers or stops the writes. A shop whose database failover does not respond gets no notice. */
@@ -91,8 +84,7 @@ function showClusterNotices(clusters: readonly Cluster[] | undefined = [], optio
 
 /** The sentence follows the locale of the terminal, as the console follows the language of the browser. */
 function tellCustomers(availability: Availability): string {
-  const { locale } = new Intl.DateTimeFormat().resolvedOptions();
-  return `\n${describeAvailability(availability, locale.startsWith('zh') ? 'zh' : 'en')}\n`;
+  return `\n${describeAvailability(availability, navigator.language.startsWith('zh') ? 'zh' : 'en')}\n`;
 }
 
 function customersAsJson(availability: Availability): object {
@@ -159,12 +151,14 @@ async function showLaunched(options: ShopOptions): Promise<boolean> {
   if (json) printJson({ ...shop, ...(availability && { customers: customersAsJson(availability) }) });
   else if (availability) process.stdout.write(tellCustomers(availability));
   if (state && record && !isAlive(record.launcher))
-    process.stderr.write(`\n! ${adviseWithoutLauncher(state)}\n`);
+    process.stderr.write(`\n! ${await adviseWithoutLauncher(state)}\n`);
   showClusterNotices(await clusters, options);
   return record?.phase === 'ready' && shop.processes.every(isReady);
 }
 
-function adviseWithoutLauncher(state: StateFolder): string {
+async function adviseWithoutLauncher(state: StateFolder): Promise<string> {
+  const { readEvolveRecord } = await import('#launcher/evolve/evolve-record.js');
+  const { restartCommand } = await import('#launcher/evolve/opened-data.js');
   const { run } = readEvolveRecord(state);
   return run?.restart === undefined
     ? `The launcher has ended, so no process is restarted. To start the shop again:\n  ${restartCommand(state)}`

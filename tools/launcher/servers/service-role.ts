@@ -1,3 +1,4 @@
+import { resendingFetch } from '#client/resending-fetch.js';
 import type { Pulse } from '#contract/console/pulse.js';
 
 const answerMs = 2_000;
@@ -42,7 +43,9 @@ export async function readRelease(port: number): Promise<Pick<Pulse, 'version' |
 /** Empty if the process is starting, paused or down, as its state shows. */
 async function read(port: number, path: string): Promise<string> {
   try {
-    const answer = await fetch(`http://127.0.0.1:${port}${path}`, { signal: AbortSignal.timeout(answerMs) });
+    const answer = await resendingFetch(`http://127.0.0.1:${port}${path}`, {
+      signal: AbortSignal.timeout(answerMs),
+    });
     return answer.ok ? await answer.text() : '';
   } catch {
     return '';

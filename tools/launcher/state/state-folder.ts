@@ -27,7 +27,7 @@ import {
   type Identity,
 } from './state-files.js';
 import { keyFiles, keyFilesOf, publicKeyOf, signingKeyOf, type KeyLayout } from '#contract/key-files.js';
-import { serviceNames } from '../plan/topology.js';
+import { serviceNames } from '#contract/service-names.js';
 
 export { readJson, writeJson };
 

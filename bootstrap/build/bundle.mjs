@@ -129,7 +129,7 @@ function writeScript(outfile, programs, { keepNames, plugins }) {
     absWorkingDir: root,
     stdin: { contents, resolveDir: root },
     outfile,
-    plugins: [...plugins, loadExternals],
+    plugins: [...plugins, loadExternals, omitLocales],
     bundle: true,
     platform: 'node',
     // The only format in which a main module may use `await`.
@@ -210,6 +210,16 @@ const loadExternals = {
     // `import()` of a module that exports `then` resolves to the value of this `then`.
     onLoad({ filter: /./, namespace: 'imported' }, ({ path }) => ({
       contents: `export const then = (...handlers) => importExternal(${JSON.stringify(path)}).then(...handlers);`,
+    }));
+  },
+};
+
+/** esbuild cannot drop unused members of zod's namespace, and each process would keep all languages in memory. */
+const omitLocales = {
+  name: 'omit-locales',
+  setup({ onLoad }) {
+    onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({
+      contents: `export { default as en } from './en.js'; export { default as zhCN } from './zh-CN.js';`,
     }));
   },
 };

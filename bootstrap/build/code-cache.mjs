@@ -1,16 +1,20 @@
 // Runs a bundled program with V8's code cache: the bytecode of an earlier start, which saves parsing and compiling.
 // The cache is only a shortcut. If it is missing, stale, damaged or cannot be written, the program compiles as usual.
-import { isAscii } from 'node:buffer';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { setFlagsFromString } from 'node:v8';
-import { Script } from 'node:vm';
-import { crc32 } from 'node:zlib';
 
 import { codeCacheFolder } from '../shared/user-folders.mjs';
 import '../shared/work-arounds.mjs';
+
+// An import of a built-in module also loads all that the module would load on demand, such as the streams of node:fs.
+// Each process of the shop and each command would pay for that at its start.
+const { isAscii } = process.getBuiltinModule('node:buffer');
+const { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } =
+  process.getBuiltinModule('node:fs');
+const { createRequire } = process.getBuiltinModule('node:module');
+const { join } = process.getBuiltinModule('node:path');
+const { fileURLToPath } = process.getBuiltinModule('node:url');
+const { setFlagsFromString } = process.getBuiltinModule('node:v8');
+const { Script } = process.getBuiltinModule('node:vm');
+const { crc32 } = process.getBuiltinModule('node:zlib');
 
 const CHECKSUM_BYTES = 4;
 /** Writing a cache takes less than a second. A temporary file older than this was left by a killed process. */

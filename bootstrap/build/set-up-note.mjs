@@ -1,8 +1,10 @@
 // A note of the files that the set-up has found up to date, so that the next command need not read and hash them.
 // Like git's index, it compares their metadata. If it is missing or differs, the hashes decide.
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
 
 import { root } from '../shared/folders.mjs';
+
+// Not imported, for the reason in code-cache.mjs.
+const { readFileSync, statSync, writeFileSync } = process.getBuiltinModule('node:fs');
 
 const NOTE = `${root}/dist/.set-up-note.json`;
 /** The coarsest time of a file system. A second change within this time may leave the same metadata. */

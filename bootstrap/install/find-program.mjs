@@ -1,7 +1,8 @@
-import { accessSync, constants } from 'node:fs';
-import { delimiter, join } from 'node:path';
-
 import { serversFolder } from '../shared/user-folders.mjs';
+
+// Not imported, for the reason in code-cache.mjs.
+const { accessSync, constants } = process.getBuiltinModule('node:fs');
+const { delimiter, join } = process.getBuiltinModule('node:path');
 
 /** Where systems keep servers without their being on every user's PATH. */
 const SERVER_FOLDERS = ['/usr/sbin', '/usr/local/sbin', '/sbin', '/opt/homebrew/bin', '/usr/local/bin'];

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+// Not imported, for the reason in code-cache.mjs.
+const { existsSync, readFileSync, readdirSync } = process.getBuiltinModule('node:fs');
+const { dirname, join, resolve } = process.getBuiltinModule('node:path');
+const { fileURLToPath } = process.getBuiltinModule('node:url');
 
 export const root = resolve(dirname(fileURLToPath(import.meta.url)), '../..');
 
@@ -41,7 +42,6 @@ export const SOURCE_FOLDERS = ['generated', 'packages', 'services', 'tools', 'ex
 export const listSources = () => SOURCE_FOLDERS.flatMap((folder) => listFiles(folder, '.ts'));
 
 export function hashFiles(paths, extra = '') {
-  // An import would load Web Crypto too, for each command.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256').update(extra);
   for (const path of paths) {
     hash.update(`\0${path}\0`).update(readFileSync(join(root, path)));

@@ -1,12 +1,14 @@
 // Messages suggest commands as `npx tristate …`, which is right in a checkout. Elsewhere npx may not find this
 // installation, and then fetches the unrelated npm package `tristate`. This module rewrites the output, so that it
 // shows the command that runs this installation.
-import { realpathSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
 
 import { findProgram } from '../install/find-program.mjs';
 import { isCheckout, root } from './folders.mjs';
 import { shellWord } from './shell-word.mjs';
+
+// Not imported, for the reason in code-cache.mjs.
+const { realpathSync } = process.getBuiltinModule('node:fs');
+const { delimiter, dirname, join } = process.getBuiltinModule('node:path');
 
 /**
  * The command that runs this installation in the user's shell and working folder.

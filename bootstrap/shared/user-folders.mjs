@@ -1,9 +1,11 @@
 // Where Tristate writes. A checkout keeps everything inside itself. An installed package writes to the user's data
 // folder, because its own may be read-only, and npm replaces it at each upgrade.
-import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
 
 import { isCheckout, root } from './folders.mjs';
+
+// Not imported, for the reason in code-cache.mjs.
+const { homedir } = process.getBuiltinModule('node:os');
+const { isAbsolute, join } = process.getBuiltinModule('node:path');
 
 /**
  * Follows the XDG Base Directory Specification, which ignores an empty or relative value.

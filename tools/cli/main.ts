@@ -9,6 +9,9 @@ import { respellArguments } from './spelling.js';
 
 /** The commands that people type most. Each loads alone, because loading all commands takes longer than its work. */
 const quickCommands = new Map<string, () => Promise<AddCommand>>([
+  // The launcher also keeps in memory all that it has loaded.
+  ['up', async () => (await import('./commands/up.js')).addUp],
+  ['down', async () => (await import('./commands/down.js')).addDown],
   ['status', async () => (await import('./commands/status.js')).addStatus],
   ['order', async () => (await import('./commands/order.js')).addOrder],
   ['transfer', async () => (await import('./commands/transfer.js')).addTransfer],

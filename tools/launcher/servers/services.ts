@@ -5,7 +5,7 @@ import type { RemoteTransport } from '#contract/choices.js';
 import { standardProductCount } from '#contract/inventory/products.js';
 
 import { debuggerEnvironment, inspectorArguments, programArguments } from './debugging.js';
-import { nodeEnvironment } from './node-environment.js';
+import { nodeEnvironment } from '../system/node-environment.js';
 import { otelEnvironment } from './otel-environment.js';
 import { ownSettings } from '../plan/own-settings.js';
 import { splitCanaries } from '#protocols/balancing/target.js';

@@ -5,7 +5,7 @@ import type { DataFolders } from '../state/data-folder.js';
 import type { PlannedStoreMember } from '../plan/plan.js';
 import type { ProcessPlan } from '../supervisor/process-supervisor.js';
 import { answersOk } from '../system/readiness.js';
-import { nodeEnvironment } from './node-environment.js';
+import { nodeEnvironment } from '../system/node-environment.js';
 import { repositoryRoot } from '../repository.js';
 import { stateMarker } from './services.js';
 import type { StateFolder } from '../state/state-folder.js';

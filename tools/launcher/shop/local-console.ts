@@ -13,7 +13,7 @@ import type { OwnRun } from './own-run.js';
 import { findFreePortFrom, isFreePort } from '../system/ports.js';
 import { ProcessSupervisor, type ProcessPlan } from '../supervisor/process-supervisor.js';
 import { answersOk } from '../system/readiness.js';
-import { nodeEnvironment } from '../servers/node-environment.js';
+import { nodeEnvironment } from '../system/node-environment.js';
 import { repositoryRoot } from '../repository.js';
 import { stateMarker } from '../servers/services.js';
 import { stateArgument, type StateFolder } from '../state/state-folder.js';

@@ -6,6 +6,7 @@ import { json as readJsonStream } from 'node:stream/consumers';
 import { Failure } from '#client/failure.js';
 import type { RemoteTransport } from '#contract/choices.js';
 import { repositoryRoot } from '../repository.js';
+import { mallocEnvironment } from '../system/node-environment.js';
 import { logTail, openLog } from './process-log.js';
 import { openStateFolder } from '../state/state-folder.js';
 import { noOwnValues, type OwnValues } from '../plan/values/own-values.js';
@@ -56,7 +57,11 @@ export async function startDetached(options: DetachedOptions): Promise<unknown> 
   const logPath = join(folder.logsFolder, 'launcher.log');
   const log = openLog(logPath);
   const args = upArguments(options, folder.path);
-  const child = spawn(process.execPath, args, { stdio: ['pipe', log, log, 'ipc'], detached: true });
+  const child = spawn(process.execPath, args, {
+    env: { ...mallocEnvironment, ...process.env },
+    stdio: ['pipe', log, log, 'ipc'],
+    detached: true,
+  });
   closeSync(log);
   // Files of values may be pipes that only this process can read. If the launcher ends early, its log has the reason.
   child.stdin?.on('error', () => undefined).end(JSON.stringify(options.own ?? noOwnValues));

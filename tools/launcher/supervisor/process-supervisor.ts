@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { Failure } from '#client/failure.js';
-import { waitFor } from '#client/wait-for.js';
 import { Background } from '../system/background.js';
 import { isUnderDev, programUnderDev } from '../system/under-dev.js';
 import { killGroup, killTree } from '../system/freeze-tree.js';
@@ -18,6 +17,7 @@ import { BlockageWatch } from './blockage-watch.js';
 import { EndCauses } from './end-causes.js';
 import { firstBackoffMs, restartDelayMs } from './restart-delay.js';
 import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.js';
+import { StarvationWatch, waitForStart } from './start-progress.js';
 
 export type { ProcessPlan, StartReason };
 
@@ -46,8 +46,6 @@ interface Supervised extends Pick<UnreadyProcess, 'step' | 'logPath'> {
   /** Reason why the process could not be started. */
   fault: Error | undefined;
 }
-
-const readyTimeoutMs = 60_000;
 
 /**
  * Interval of the readiness checks. Servers are ready after milliseconds. Services need seconds, and each
@@ -252,7 +250,7 @@ export class ProcessSupervisor {
   private async becomeReady(entry: Supervised): Promise<void> {
     const { plan } = entry;
     const blockage = new BlockageWatch(entry, (text) => this.events.onLine(`${plan.name}: ${text}`));
-    const outcome = await waitFor(
+    const { outcome, waitedMs } = await waitForStart(
       async () => {
         if (entry.fault !== undefined) throw entry.fault;
         if (entry.failedStarts >= plan.startAttempts) return 'failed';
@@ -260,19 +258,35 @@ export class ProcessSupervisor {
         blockage.poll();
         return entry.child !== undefined && (await plan.isReady()) && 'ready';
       },
-      { timeoutMs: readyTimeoutMs, intervalMs: plan.kind === 'service' ? servicePollMs : serverPollMs },
+      {
+        intervalMs: plan.kind === 'service' ? servicePollMs : serverPollMs,
+        hasAdvanced: this.watchProgress(entry, blockage),
+      },
     );
     if (outcome === 'stopped') throw new Failure('Stopped while starting.');
     if (outcome !== 'ready') {
       const what =
         outcome === 'failed'
           ? `ended at its start with ${entry.end?.how}`
-          : `was not ready after ${readyTimeoutMs / 1000} s`;
+          : `was not ready after ${waitedMs / 1000} s`;
       const advice = outcome === 'failed' ? '' : (blockage.advice ?? busyMachineAdvice);
       throw new StartFailure(await describe(entry), what, advice);
     }
     entry.wasReady = true;
     entry.end = undefined;
+  }
+
+  /** A process advances if it waits for a core, or if another process, which it may wait for, has become ready. */
+  private watchProgress(entry: Supervised, blockage: BlockageWatch): (periodMs: number) => boolean {
+    const starvation = new StarvationWatch();
+    let readyBefore = 0;
+    return (periodMs) => {
+      const isStarved = starvation.isStarved(entry.child?.pid, periodMs);
+      const ready = [...this.supervised.values()].filter(({ wasReady }) => wasReady).length;
+      const hasAdvanced = isStarved || ready > readyBefore;
+      readyBefore = ready;
+      return hasAdvanced && blockage.advice === undefined;
+    };
   }
 
   private async spawn(entry: Supervised, reason: StartReason): Promise<void> {

@@ -1,0 +1,30 @@
+import { expect, it } from '@jest/globals';
+import { StarvationWatch, waitForStart } from './start-progress.js';
+
+/** A period of 0 ms has exactly one check. */
+async function start(readyIn: number, advancesUntil: number): Promise<[string | undefined, number]> {
+  let period = 0;
+  const { outcome } = await waitForStart(() => Promise.resolve(++period === readyIn && 'ready'), {
+    periodMs: 0,
+    intervalMs: 0,
+    hasAdvanced: () => period <= advancesUntil,
+  });
+  return [outcome, period];
+}
+
+it('gives up on a stuck start after the usual periods', async () => {
+  expect(await start(Infinity, 0)).toEqual([undefined, 4]);
+});
+
+it('waits longer for a start that advances', async () => {
+  expect(await start(9, Infinity)).toEqual(['ready', 9]);
+});
+
+it('gives up when the start stops advancing, and at the limit', async () => {
+  expect(await start(Infinity, 6)).toEqual([undefined, 7]);
+  expect(await start(Infinity, Infinity)).toEqual([undefined, 20]);
+});
+
+it('does not count a process that is down as starved', () => {
+  expect(new StarvationWatch().isStarved(undefined, 1)).toBe(false);
+});

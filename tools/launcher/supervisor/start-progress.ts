@@ -1,0 +1,51 @@
+// A start that is slow because the machine is busy gets more time than a start that is stuck.
+import { readFileSync } from 'node:fs';
+
+import { waitFor } from '#client/wait-for.js';
+
+const defaultPeriodMs = 15_000;
+/** Each start gets a minute, and none more than five. */
+const minPeriods = 4;
+const maxPeriods = 20;
+/** A process that waits for a core during this share of a period is starved. */
+const minStarvedShare = 0.25;
+
+interface StartWait {
+  readonly intervalMs: number;
+  /** Called at the end of each period. True if the start has advanced in that period. */
+  readonly hasAdvanced: (periodMs: number) => boolean;
+  readonly periodMs?: number;
+}
+
+/** Polls `check` for a minute, and then as long as the start advances. `outcome` is undefined after the timeout. */
+export async function waitForStart<Outcome>(
+  check: () => Promise<Outcome | false>,
+  { intervalMs, hasAdvanced, periodMs = defaultPeriodMs }: StartWait,
+): Promise<{ outcome: Outcome | undefined; waitedMs: number }> {
+  for (let periods = 1; ; periods++) {
+    const outcome = await waitFor(check, { timeoutMs: periodMs, intervalMs });
+    const isOver = outcome !== undefined || (!hasAdvanced(periodMs) && periods >= minPeriods);
+    if (isOver || periods === maxPeriods) return { outcome, waitedMs: periods * periodMs };
+  }
+}
+
+/** Tells whether a process has work to do, and has to wait for a core. Only Linux reports that time. */
+export class StarvationWatch {
+  private previous: { readonly pid: number | undefined; readonly queuedMs: number } | undefined;
+
+  /** @param periodMs the time since the previous call, or since the start of the process */
+  isStarved(pid: number | undefined, periodMs: number): boolean {
+    const beforeMs = this.previous !== undefined && this.previous.pid === pid ? this.previous.queuedMs : 0;
+    this.previous = { pid, queuedMs: pid === undefined ? 0 : readQueuedMs(pid) };
+    return this.previous.queuedMs - beforeMs >= minStarvedShare * periodMs;
+  }
+}
+
+/** The second field of schedstat has the nanoseconds that the main thread has spent in a run queue. */
+function readQueuedMs(pid: number): number {
+  try {
+    return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6;
+  } catch {
+    return 0;
+  }
+}

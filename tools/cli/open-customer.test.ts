@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { waitFor } from '#client/wait-for.js';
 import { Problem } from '#contract/errors/problem.js';
 import { openStateFolder, writeJson } from '#launcher/state/state-folder.js';
 import { newTempFolder } from '../../tests/support/run/temp-folder.js';
@@ -33,6 +35,38 @@ it.each([
       run: { phase },
     });
     await expect(openCustomer(shop, undefined, 60_000)).rejects.toThrow(message);
+  } finally {
+    server.close();
+  }
+});
+
+it('logs in again only if the shop no longer accepts the token of the previous command', async () => {
+  const token = `header.${Buffer.from('{"sub":"account-1"}').toString('base64url')}.signature`;
+  const requests: string[] = [];
+  let isAccepted = true;
+  const server = createServer(({ method, url }, response) => {
+    requests.push(`${method} ${url}`);
+    response.writeHead(method === 'POST' || isAccepted ? 200 : 401, { connection: 'close' });
+    response.end(JSON.stringify({ token }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  try {
+    const state = openStateFolder(newTempFolder(), []);
+    writeJson(join(state.secretsFolder, 'users.json'), [{ owner: 'alice', password: 'secret' }]);
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const shop = new FoundShop(url, 'token', { state, run: { phase: 'ready' } });
+    const logIns = (): number => requests.filter((one) => one === 'POST /api/tokens').length;
+    await openCustomer(shop, undefined, 60_000);
+    // The check of a token has a short timeout, which a busy machine may exceed.
+    const isResumed = async (): Promise<boolean> => {
+      const before = logIns();
+      expect(await (await openCustomer(shop, undefined, 60_000)).bearerToken()).toBe(token);
+      return logIns() === before;
+    };
+    expect(await waitFor(isResumed, { timeoutMs: 20_000 })).toBe(true);
+    expect(requests).toContain('GET /api/accounts/account-1');
+    isAccepted = false;
+    expect(await isResumed()).toBe(false);
   } finally {
     server.close();
   }

@@ -1,7 +1,7 @@
-import { CustomerSession } from '#client/customer-session.js';
+import { CustomerSession, maxResumedAgeMs } from '#client/customer-session.js';
 import { Failure } from '#client/failure.js';
 import { findName } from '#input/names.js';
-import { readUsers } from '#launcher/state/users.js';
+import { keepToken, readKeptToken, readUsers } from '#launcher/state/users.js';
 import type { FoundShop } from './find-shop.js';
 
 const defaultOwner = 'alice';
@@ -38,10 +38,14 @@ export async function openCustomer(
     );
   }
   const session = new CustomerSession(frontDoor, user, { timeoutMs });
-  await session.bearerToken().catch((cause: unknown) => {
+  const kept = readKeptToken(launched.state, user.owner, maxResumedAgeMs);
+  // A damaged token counts as missing.
+  if (kept !== undefined && (await session.resume(kept).catch(() => false))) return session;
+  const token = await session.bearerToken().catch((cause: unknown) => {
     // The launcher stores the passwords before it opens the accounts.
     if (launched.run.phase !== 'starting') throw cause;
     throw new Failure('The shop is still starting. Try again when it is running.', { cause });
   });
+  keepToken(launched.state, user.owner, token);
   return session;
 }

@@ -73,6 +73,10 @@ const outcomeSchema = z.object({
 const pollIntervalMs = 200;
 /** A token is valid for 15 minutes. */
 const renewTokenAfterMs = 8 * 60_000;
+/** A token of this age is still valid when the session renews it. */
+export const maxResumedAgeMs = 6 * 60_000;
+/** After this time, a login is the faster way. */
+const resumeTimeoutMs = 1_000;
 const defaultTimeoutMs = 30_000;
 /** On a busy machine a password hash takes many seconds, and several attempts may end in a timeout. */
 const defaultSetUpTimeoutMs = 120_000;
@@ -161,8 +165,21 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
 
   /** The subject of the customer's token, a JWT. */
   async accountId(): Promise<string> {
-    const [, claims = ''] = (await this.bearerToken()).split('.');
-    return z.object({ sub: z.string() }).parse(JSON.parse(Buffer.from(claims, 'base64url').toString())).sub;
+    return subjectOf(await this.bearerToken());
+  }
+
+  /**
+   * Continues with the token of an earlier login, if the shop still accepts the token and has its account. A login costs
+   * the shop a password hash.
+   *
+   * @param token at most `maxResumedAgeMs` old
+   */
+  async resume(token: string): Promise<boolean> {
+    const path = `/api/accounts/${encodeURIComponent(subjectOf(token))}`;
+    const timeoutMs = Math.min(this.timeoutMs, resumeTimeoutMs);
+    const { status } = await this.frontDoor.call({ method: 'GET', path, token, timeoutMs });
+    if (status === 200) this.token = { text: Promise.resolve(token), atMs: performance.now() };
+    return status === 200;
   }
 
   private async logIn(timeoutMs: number): Promise<string> {
@@ -229,6 +246,11 @@ export class CustomerSession<Customer extends Credentials = Credentials> {
     const answer = await this.client.call({ ...call, token: await this.bearerToken() });
     return answer.kind === 'answer' && isSessionLost(answer.body) ? this.call(call) : answer;
   }
+}
+
+function subjectOf(token: string): string {
+  const [, claims = ''] = token.split('.');
+  return z.object({ sub: z.string() }).parse(JSON.parse(Buffer.from(claims, 'base64url').toString())).sub;
 }
 
 type ReadOutcome = Pick<

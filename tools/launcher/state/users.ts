@@ -4,6 +4,7 @@ import { z } from 'zod';
 
 import type { FrontDoorClient } from '#client/front-door-client.js';
 import { openAccount } from '#client/open-account.js';
+import { readJsonIfAllowed } from './state-files.js';
 import { readJson, writeJson, type StateFolder } from './state-folder.js';
 
 const usersSchema = z.array(z.object({ owner: z.string(), password: z.string() }));
@@ -21,6 +22,24 @@ const usersPath = (state: StateFolder): string => join(state.secretsFolder, 'use
 export function readUsers(state: StateFolder): SeededUser[] {
   const content = readJson(usersPath(state));
   return content === undefined ? [] : usersSchema.parse(content);
+}
+
+const keptTokenSchema = z.object({ token: z.string(), issuedAtMs: z.number() });
+const tokenPath = (state: StateFolder, owner: string): string =>
+  join(state.secretsFolder, `token-of-${owner}.json`);
+
+/** The token of the user's latest login by a command, unless it is older than `maxAgeMs`. */
+export function readKeptToken(state: StateFolder, owner: string, maxAgeMs: number): string | undefined {
+  const kept = keptTokenSchema.safeParse(readJsonIfAllowed(tokenPath(state, owner))).data;
+  return kept !== undefined && Math.abs(Date.now() - kept.issuedAtMs) < maxAgeMs ? kept.token : undefined;
+}
+
+export function keepToken(state: StateFolder, owner: string, token: string): void {
+  try {
+    writeJson(tokenPath(state, owner), { token, issuedAtMs: Date.now() }, 0o600);
+  } catch {
+    // The folder is read-only, or the disk is full. The next command logs in again.
+  }
 }
 
 function readOrMakeUsers(state: StateFolder): SeededUser[] {

@@ -14,6 +14,7 @@ import { listOf } from './list-of.js';
 import { benchLoadTester } from './load-tester/load-tester-bench.js';
 import { benchOrders } from './order/order-bench.js';
 import { addRoundOptions, addTimeOptions, caseNames } from './order/order-options.js';
+import { benchEveryday, everydayTable } from './release/everyday-bench.js';
 import { benchFirstStart } from './release/first-start-bench.js';
 import { benchReload } from './release/reload-bench.js';
 import { cacheTable } from './report/cache-report.js';
@@ -182,6 +183,14 @@ function addReleaseBenches(program: Command): void {
       'the first `npm start` of the last commit, beside the last release; needs root on Debian or Ubuntu',
     )
     .action(benchAction('first-start', benchFirstStart, firstStartTable));
+  addBench('everyday', 3)
+    .description(
+      'the start on existing data, the idle shop and the everyday commands, beside the last release',
+    )
+    .option('--against <folder>', 'a built checkout that takes the place of the last release')
+    .option('--warm-up <seconds>', 'time between the start and the measurement', wholeDuration(1, 600), 30)
+    .option('--seconds <number>', 'length of the measurement of CPU time', wholeDuration(1, 600), 10)
+    .action(benchAction('everyday', benchEveryday, everydayTable));
   addBench('reload', 3)
     .description('a saved line in account under `npm run dev`, beside the last release')
     .option('--stage <number>', 'stage of the shop', wholeNumber(1, 10), 10)

@@ -70,7 +70,7 @@ async function measure(shop: StartedShop, options: IdleOptions, progress: Progre
 }
 
 /** Milliseconds of CPU time a second. */
-async function measureCpu({ processes }: ShopStatus, seconds: number): Promise<Column> {
+export async function measureCpu({ processes }: ShopStatus, seconds: number): Promise<Column> {
   const before = readCpuSeconds(processes);
   await delay(seconds * 1000);
   const { launcher = 0, ...children } = cpuSecondsBetween(before, readCpuSeconds(processes));
@@ -80,7 +80,7 @@ async function measureCpu({ processes }: ShopStatus, seconds: number): Promise<C
 }
 
 /** MiB. */
-function memoryOf({ processes }: ShopStatus): Column {
+export function memoryOf({ processes }: ShopStatus): Column {
   const memory: Record<string, number> = {};
   for (const { name, state, memoryBytes } of processes) {
     if (state === 'dead') throw new Failure(`${name} has ended during the benchmark.`);

@@ -10,7 +10,7 @@ import { killGroup, killTree } from '../system/freeze-tree.js';
 import { keepLogsShort } from './log-trimmer.js';
 import { logOffset, openLog } from './process-log.js';
 import type { ProcessPlan, StartReason } from './process-plan.js';
-import { findProcess } from '../system/process-table.js';
+import { childrenOf, findProcess } from '../system/process-table.js';
 import { busyMachineAdvice } from './retry-set-up.js';
 import type { ProcessKind, RunningProcess } from '../state/run-record.js';
 import { BlockageWatch } from './blockage-watch.js';
@@ -260,7 +260,7 @@ export class ProcessSupervisor {
       },
       {
         intervalMs: plan.kind === 'service' ? servicePollMs : serverPollMs,
-        hasAdvanced: this.watchProgress(entry, blockage),
+        hasAdvanced: this.watchProgress(blockage),
       },
     );
     if (outcome === 'stopped') throw new Failure('Stopped while starting.');
@@ -276,12 +276,13 @@ export class ProcessSupervisor {
     entry.end = undefined;
   }
 
-  /** A process advances if it waits for a core, or if another process, which it may wait for, has become ready. */
-  private watchProgress(entry: Supervised, blockage: BlockageWatch): (periodMs: number) => boolean {
+  /** A start may depend on any process, such as a session of PostgreSQL. It advances while any is starved, or becomes ready. */
+  private watchProgress(blockage: BlockageWatch): (periodMs: number) => boolean {
     const starvation = new StarvationWatch();
     let readyBefore = 0;
     return (periodMs) => {
-      const isStarved = starvation.isStarved(entry.child?.pid, periodMs);
+      const pids = this.running().flatMap(({ pid }) => [pid, ...childrenOf(pid)]);
+      const isStarved = starvation.isAnyStarved(pids, periodMs);
       const ready = [...this.supervised.values()].filter(({ wasReady }) => wasReady).length;
       const hasAdvanced = isStarved || ready > readyBefore;
       readyBefore = ready;

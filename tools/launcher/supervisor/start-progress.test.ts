@@ -25,6 +25,11 @@ it('gives up when the start stops advancing, and at the limit', async () => {
   expect(await start(Infinity, Infinity)).toEqual([undefined, 20]);
 });
 
-it('does not count a process that is down as starved', () => {
-  expect(new StarvationWatch().isStarved(undefined, 1)).toBe(false);
+it('counts only the wait for a core within the latest period', () => {
+  const queuedMs = [0, 0, 0];
+  const watch = new StarvationWatch((pid) => queuedMs[pid] ?? 0);
+  queuedMs[2] = 400;
+  expect(watch.isAnyStarved([1, 2], 1_000)).toBe(true);
+  queuedMs[2] += 100;
+  expect(watch.isAnyStarved([1, 2], 1_000)).toBe(false);
 });

@@ -31,13 +31,15 @@ export async function waitForStart<Outcome>(
 
 /** Tells whether a process has work to do, and has to wait for a core. Only Linux reports that time. */
 export class StarvationWatch {
-  private previous: { readonly pid: number | undefined; readonly queuedMs: number } | undefined;
+  private queuedMs = new Map<number, number>();
 
-  /** @param periodMs the time since the previous call, or since the start of the process */
-  isStarved(pid: number | undefined, periodMs: number): boolean {
-    const beforeMs = this.previous !== undefined && this.previous.pid === pid ? this.previous.queuedMs : 0;
-    this.previous = { pid, queuedMs: pid === undefined ? 0 : readQueuedMs(pid) };
-    return this.previous.queuedMs - beforeMs >= minStarvedShare * periodMs;
+  constructor(private readonly readMs: (pid: number) => number = readQueuedMs) {}
+
+  /** @param periodMs the time since the previous call */
+  isAnyStarved(pids: readonly number[], periodMs: number): boolean {
+    const before = this.queuedMs;
+    this.queuedMs = new Map(pids.map((pid) => [pid, this.readMs(pid)]));
+    return [...this.queuedMs].some(([pid, ms]) => ms - (before.get(pid) ?? 0) >= minStarvedShare * periodMs);
   }
 }
 

@@ -10,14 +10,14 @@ import { killGroup, killTree } from '../system/freeze-tree.js';
 import { keepLogsShort } from './log-trimmer.js';
 import { logOffset, openLog } from './process-log.js';
 import type { ProcessPlan, StartReason } from './process-plan.js';
-import { childrenOf, findProcess } from '../system/process-table.js';
+import { findProcess } from '../system/process-table.js';
 import { busyMachineAdvice } from './retry-set-up.js';
 import type { ProcessKind, RunningProcess } from '../state/run-record.js';
 import { BlockageWatch } from './blockage-watch.js';
 import { EndCauses } from './end-causes.js';
 import { firstBackoffMs, restartDelayMs } from './restart-delay.js';
 import { firstCause, StartFailure, type UnreadyProcess } from './start-failure.js';
-import { StarvationWatch, waitForStart } from './start-progress.js';
+import { waitForStart, watchProgress } from './start-progress.js';
 
 export type { ProcessPlan, StartReason };
 
@@ -250,6 +250,7 @@ export class ProcessSupervisor {
   private async becomeReady(entry: Supervised): Promise<void> {
     const { plan } = entry;
     const blockage = new BlockageWatch(entry, (text) => this.events.onLine(`${plan.name}: ${text}`));
+    const hasAdvanced = watchProgress(this.supervised, blockage);
     const { outcome, waitedMs } = await waitForStart(
       async () => {
         if (entry.fault !== undefined) throw entry.fault;
@@ -258,10 +259,7 @@ export class ProcessSupervisor {
         blockage.poll();
         return entry.child !== undefined && (await plan.isReady()) && 'ready';
       },
-      {
-        intervalMs: plan.kind === 'service' ? servicePollMs : serverPollMs,
-        hasAdvanced: this.watchProgress(blockage),
-      },
+      { intervalMs: plan.kind === 'service' ? servicePollMs : serverPollMs, hasAdvanced },
     );
     if (outcome === 'stopped') throw new Failure('Stopped while starting.');
     if (outcome !== 'ready') {
@@ -274,20 +272,6 @@ export class ProcessSupervisor {
     }
     entry.wasReady = true;
     entry.end = undefined;
-  }
-
-  /** A start may depend on any process, such as a session of PostgreSQL. It advances while any is starved, or becomes ready. */
-  private watchProgress(blockage: BlockageWatch): (periodMs: number) => boolean {
-    const starvation = new StarvationWatch();
-    let readyBefore = 0;
-    return (periodMs) => {
-      const pids = this.running().flatMap(({ pid }) => [pid, ...childrenOf(pid)]);
-      const isStarved = starvation.isAnyStarved(pids, periodMs);
-      const ready = [...this.supervised.values()].filter(({ wasReady }) => wasReady).length;
-      const hasAdvanced = isStarved || ready > readyBefore;
-      readyBefore = ready;
-      return hasAdvanced && blockage.advice === undefined;
-    };
   }
 
   private async spawn(entry: Supervised, reason: StartReason): Promise<void> {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 
 import { waitFor } from '#client/wait-for.js';
+import { childrenOf, type ProcessId } from '../system/process-table.js';
 
 const defaultPeriodMs = 15_000;
 /** Each start gets a minute, and none more than five. */
@@ -27,6 +28,26 @@ export async function waitForStart<Outcome>(
     const isOver = outcome !== undefined || (!hasAdvanced(periodMs) && periods >= minPeriods);
     if (isOver || periods === maxPeriods) return { outcome, waitedMs: periods * periodMs };
   }
+}
+
+/**
+ * A start may depend on any process, such as a session of PostgreSQL. It advances while any process is starved or
+ * becomes ready, unless a lock blocks its migration.
+ */
+export function watchProgress(
+  processes: ReadonlyMap<string, { readonly running: ProcessId | undefined; readonly wasReady: boolean }>,
+  blockage: { readonly advice: string | undefined },
+): StartWait['hasAdvanced'] {
+  const starvation = new StarvationWatch();
+  let readyBefore = 0;
+  return (periodMs) => {
+    const all = [...processes.values()];
+    const pids = all.flatMap(({ running }) => (running ? [running.pid, ...childrenOf(running.pid)] : []));
+    const ready = all.filter(({ wasReady }) => wasReady).length;
+    const hasAdvanced = starvation.isAnyStarved(pids, periodMs) || ready > readyBefore;
+    readyBefore = ready;
+    return hasAdvanced && blockage.advice === undefined;
+  };
 }
 
 /** Tells whether a process has work to do, and has to wait for a core. Only Linux reports that time. */

@@ -106,12 +106,17 @@ const countOfAccount: Statement<{ total: number }> = {
   text: 'SELECT count(*)::int AS total FROM orders.orders WHERE account_id = $1',
   writersOf: acknowledgesNothing,
 };
-/** Each row also has the count, which saves a second statement. */
+/**
+ * Each row also has the count, which saves a second statement. The page's ids come from the index alone, so that no skipped
+ * order is read, and no plan walks through the orders of other accounts.
+ */
 const ofAccount: Statement<OrderRow & { total: number }> = {
   name: 'orders-of-account',
   text: `
     SELECT page.*, (${countOfAccount.text})
-    FROM (${reportedOrders} WHERE account_id = $1 ORDER BY id DESC LIMIT $2 OFFSET $3) AS page ORDER BY id DESC`,
+    FROM (${reportedOrders} WHERE id = ANY (ARRAY(
+      SELECT id FROM orders.orders WHERE account_id = $1 ORDER BY id DESC LIMIT $2 OFFSET $3
+    ))) AS page ORDER BY id DESC`,
   writersOf: xminOfRows,
 };
 const setPrices: Statement<never> = {

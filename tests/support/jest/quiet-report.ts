@@ -1,4 +1,4 @@
-import { closingLine, type RunResults } from './closing-line.js';
+import { closingLine, failedLines, type RunResults } from './closing-line.js';
 
 interface SuiteResult {
   readonly testFilePath: string;
@@ -31,6 +31,6 @@ export default class QuietReport {
   }
 
   onRunComplete(_contexts: unknown, results: RunResults): void {
-    print(`${moreTests}\n${closingLine(results)}`);
+    print([moreTests, ...failedLines(results.testResults), closingLine(results)].join('\n'));
   }
 }

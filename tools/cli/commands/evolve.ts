@@ -238,7 +238,7 @@ function findLauncher({ state: path }: EvolveOptions): LauncherClient {
   const state = findStateFolder(path);
   if (state === undefined)
     throw new Failure(
-      `Nothing is running. Start a shop that can grow:\n  npx tristate up${stateArgument(path)} --stage 1 --detach`,
+      `Nothing is running. Start a shop to migrate:\n  npx tristate up${stateArgument(path)} --stage 1 --detach`,
     );
   const run = findLiveRun(state);
   if (run === undefined)

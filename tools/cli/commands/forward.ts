@@ -52,7 +52,7 @@ async function forward({ kube, port, json }: ForwardOptions): Promise<void> {
   });
   if (!(await waitFor(() => answersOk(localPort, '/healthz'), { timeoutMs: firstResponseTimeoutMs })))
     throw new Failure(
-      `The front door of ${release.address} does not respond. Try again when its pods are ready.`,
+      `The load balancer of ${release.address} does not respond. Try again when its pods are ready.`,
     );
   if (json) printJson({ url });
   else process.stdout.write(`${url}\n`);

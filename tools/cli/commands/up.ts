@@ -237,7 +237,7 @@ function welcome(
   return `
 The shop is running at stage ${stage} (${stageName}).
 
-  ${otherUrls.length === 0 ? 'front door' : 'instances '}     ${column([url, ...otherUrls])}
+  ${otherUrls.length === 0 ? 'API       ' : 'instances '}     ${column([url, ...otherUrls])}
   API docs       ${url}/api/docs
   users          ${column(users.map(({ owner, password }) => `${owner} / ${password}`))}
   admin token    in ${state.adminTokenPath}

@@ -74,7 +74,7 @@ it('leads out of the refusals that concern the databases', async () => {
 it('leads out of the refusals of a small shop, and of `--set-aside`', async () => {
   await followRefusal(
     'evolve --to 3',
-    'Start a shop that can grow',
+    'Start a shop to migrate',
     `--port ${folder.shop.port} --no-console`,
   );
   await folder.up(2, '--set frontDoor.enabled=true');

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import type { Progress } from '#bootstrap/shared/progress.mjs';
 import { Failure } from '#client/failure.js';
 import { repositoryRoot } from '#launcher/repository.js';
@@ -29,8 +30,6 @@ export interface EverydayResult extends Comparison<Figures> {
 
 const commands = ['status', 'order', 'verify', 'members', 'database', 'balance show'];
 const runsOfCommand = 3;
-/** `status` fails if a process misses one probe. */
-const maxAttempts = 5;
 
 /** Measures the start on existing data, the idle shop and the everyday commands. Only one shop runs at a time. */
 export async function benchEveryday(plan: EverydayPlan, progress: Progress): Promise<EverydayResult> {
@@ -75,18 +74,12 @@ async function measure(
   return figures;
 }
 
-/** Runs the command as `npx tristate` does, with its check of the build. Only a run that succeeds counts. */
+/** Runs the command as `npx tristate` does, with its check of the build. */
 async function timeCommand({ root, path }: ShopFolder, command: string): Promise<number> {
   const args = [join(root, 'bootstrap/tristate.mjs'), ...command.split(' '), '--state', path];
-  for (let attempt = 1; ; attempt++) {
-    const startedAtMs = performance.now();
-    const failure = await new Promise<string | undefined>((done) => {
-      execFile(process.execPath, args, (error, out, errors) => done(error ? out + errors : undefined));
-    });
-    if (failure === undefined) return performance.now() - startedAtMs;
-    if (attempt === maxAttempts)
-      throw new Failure(`\`tristate ${command}\` of ${root} has failed:\n${failure}`);
-  }
+  const startedAtMs = performance.now();
+  await promisify(execFile)(process.execPath, args);
+  return performance.now() - startedAtMs;
 }
 
 export function everydayTable({ rounds, plan, release: formerName }: EverydayResult): Table {

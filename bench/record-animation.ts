@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
+import { maxAgeMs } from '#contract/console/availability-results.js';
 import { withCleanup } from '#shop-access/cleanup.js';
 import { startBrowser } from '../tests/system/console/browser.js';
 
@@ -58,6 +59,8 @@ async function surviveCrash(page: Page, operatorAddress: string, show: Show): Pr
   const buy = page.getByRole('button', { name: 'Buy for', disabled: false });
   await page.getByLabel('Next order').and(page.locator(':enabled')).waitFor();
   await buy.focus();
+  // The first reads of a new shop are slow, and the console reports them for this long.
+  await page.waitForTimeout(maxAgeMs + takeoverMs);
   await show(2.5);
   await buy.click();
   await show(1.5);
@@ -74,11 +77,16 @@ async function surviveCrash(page: Page, operatorAddress: string, show: Show): Pr
   await show(2.5);
   await confirmed.getByRole('link', { name: 'Messages' }).click();
   await page.getByText('invariants hold').waitFor();
-  await page.keyboard.press('Home');
+  const press = async (key: string): Promise<void> => {
+    const before = page.url();
+    await page.keyboard.press(key);
+    await page.waitForURL(({ href }) => href !== before);
+  };
+  await press('Home');
   // After the last step, the screen shows the whole order.
   while (new URL(page.url()).searchParams.has('step')) {
     await show(0.45);
-    await page.keyboard.press('ArrowRight');
+    await press('ArrowRight');
   }
   await show(4);
 }

@@ -72,11 +72,7 @@ it('leads out of the refusals that concern the databases', async () => {
 });
 
 it('leads out of the refusals of a small shop, and of `--set-aside`', async () => {
-  await followRefusal(
-    'evolve --to 3',
-    'Start a shop to migrate',
-    `--port ${folder.shop.port} --no-console`,
-  );
+  await followRefusal('evolve --to 3', 'Start a shop to migrate', `--port ${folder.shop.port} --no-console`);
   await folder.up(2, '--set frontDoor.enabled=true');
   await followRefusal('evolve --to 3', 'parts that stage 3 lacks');
   // Simulate a shop that is still starting, by changing the phase in the launcher's run record. A real start might

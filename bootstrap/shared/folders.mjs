@@ -28,7 +28,7 @@ export function listFiles(folder, ending) {
   return found.sort();
 }
 
-/** @param {string} folder @returns {string[]} the folder, even if it is missing, and those in which `listFiles` looks */
+/** @param {string} folder @returns {string[]} the folder, even if it is missing, and the folders in which `listFiles` looks */
 export function listFolders(folder) {
   const absolute = join(root, folder);
   const entries = existsSync(absolute) ? readdirSync(absolute, { withFileTypes: true }) : [];

@@ -1,4 +1,4 @@
-/** What a participant knows of the commit protocols. messages.ts has the side of the coordinator. */
+/** The participant's side of the commit protocols. messages.ts has the side of the coordinator. */
 
 /** Request to a participant about its branch. */
 export const phases = [

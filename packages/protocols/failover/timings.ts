@@ -6,9 +6,9 @@ export const timings = {
   marginMs: 100,
   /** Maximal age of a response that counts as current. */
   freshMs: 1_000,
-  /** Time to wait for a replica that responded recently, if another one could be promoted. */
+  /** Time to wait for a replica that responded recently, if another replica could be promoted. */
   patienceMs: 500,
-  /** Time in which a replica must replay its own log, if another one could be promoted. */
+  /** Time in which a replica must replay its own log, if another replica could be promoted. */
   completeMs: 3_000,
   /** Time in which a primary that responds again must renew its lease. */
   returnMs: 1_500,

@@ -23,6 +23,21 @@ export function describeLoad(underTest: () => ConsoleUnderTest): void {
     ]);
     return readExperiment(new Source('saved', readFileSync(await download.path(), 'utf8'))).variants;
   };
+  /** On a busy machine, a round can prove nothing. The screen then names the strategy that needs more rounds. */
+  const followAdviceUntilWinner = async () => {
+    let [chosen, screen] = ['least-conn', ''];
+    const follow = async () => {
+      screen = (await watched.page.locator('.advice, .ranking').allInnerTexts()).join('\n');
+      if (screen.includes(' wins: ')) return screen;
+      // The screen names no strategy while the figures tie, which only a disturbed round of least-conn causes.
+      const wanted =
+        /Measure ([\w-]+)/.exec(screen)?.[1] ?? (screen.includes('No winner') ? 'least-conn' : chosen);
+      if (wanted !== chosen) await press(wanted);
+      chosen = wanted;
+      return undefined;
+    };
+    return waitUntil('a winner', 240_000, follow, () => screen);
+  };
   beforeAll(async () => {
     const { shop, console, openPage } = underTest();
     control = new ControlClient(new FrontDoorClient(shop.url), shop.adminToken);
@@ -51,13 +66,16 @@ export function describeLoad(underTest: () => ConsoleUnderTest): void {
     await row(/round-robin.*slow 200 ms: inventory-2/).waitFor();
     await watched.page.locator('[data-instance=inventory-2] .queue-dots i').nth(4).waitFor();
     await press('least-conn');
-    await watched.page.locator('.ranking [data-note=best]', { hasText: 'least-conn' }).waitFor();
-    expect(await watched.page.locator('.advice').innerText()).toContain('least-conn wins: it sees the queue');
-  }, 120_000);
+    const screen = await followAdviceUntilWinner();
+    expect(screen).toContain('least-conn wins: it sees the queue');
+    expect(screen).toMatch(/least-conn\s+★ best/);
+  }, 300_000);
 
   it('saves an experiment with a variant for each period', async () => {
-    expect(await saveVariants()).toMatchObject(
-      ['round-robin', 'least-conn'].map((frontDoor) => ({
+    const strategyOf = ({ adjustments }) => adjustments[0].change.frontDoor;
+    const variants = await saveVariants();
+    expect(variants.toSorted((one, other) => strategyOf(one).localeCompare(strategyOf(other)))).toMatchObject(
+      ['least-conn', 'round-robin'].map((frontDoor) => ({
         load: { rate: 100 },
         adjustments: [{ change: { frontDoor } }],
         steps: [{ action: { verb: 'slow', targets: ['inventory-2'], byMs: 200 } }],

@@ -10,7 +10,7 @@ about: >-
   survives a participant that forgets. The fix is the default, flush. Its cost: orders wait until a server
   with all confirmed writes is back. In a shop of your own, `tristate transaction repair --all` mends such a loss.
 zh:
-  question: 每个数据库都有自己的集群时，故障切换会丢失什么？
+  question: 每个数据库都有自己的集群时，故障转移会丢失什么？
   answer: 丢失的是扣款：{damaged-orders in separate} 笔订单仍是已确认状态却没有付款，账目不再平衡。共享集群丢失的则是 {lost-orders in shared} 笔完整的订单。使用默认的 flush 时没有任何丢失。
   about: 前两个变体关闭了对副本的等待（synchronous 为 none）。账户的副本短暂停机，随后其主库宕机。共享集群丢失的是完整的订单，账目仍然平衡。独立集群丢失的是扣款，而订单仍是已确认状态：任何提交协议都无法应对会遗忘的参与者。解决办法就是默认的 flush。代价：订单要等到拥有全部已确认写入的服务器恢复。在你自己的商店里，`tristate transaction repair --all` 可以修复这类损失。
 load: { rate: 10, duration: 14s, warm-up: 3s, timeout: 3s, clients: 6, scenario: order }

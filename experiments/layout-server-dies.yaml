@@ -6,7 +6,7 @@ answer: >-
 about: >-
   The primary that stores the accounts is killed. In the shared layout it stores everything, so nothing can be read at
   the level strong until a replica is promoted. Gain of a cluster for each database: the products have a primary of their
-  own, and stay readable. Orders need the accounts, and stop in both layouts. Price: more servers and more memory.
+  own, and stay readable. Orders need the accounts, and stop in both layouts. Cost: more servers and more memory.
 zh:
   question: 账户所在的数据库服务器宕机时，顾客还能读到最新的商品吗？
   answer: 只有商品有自己的集群时才能。宕机之后的那一刻，独立集群下有 {failure-rate hot-sku in separate} 的商品读取失败，共享集群下则是 {failure-rate hot-sku in shared}。

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=experiment.schema.json
 question: What happens to the database when Redis dies?
 about: >-
-  During a promotion, nine of ten requests read one popular product, and the others ask for products that do not exist.
+  During a flash sale, nine of ten requests read one popular product, and the others ask for products that do not exist.
   Redis is down for six seconds. Without protections, every read then goes to the database. With them, each instance
   answers from its own copy of the popular product, which may be up to 20 seconds old. Requests for missing products
   still reach the database, because the filter that knows them is in Redis. The load is low, so the database survives in both variants.

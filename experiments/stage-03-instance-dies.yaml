@@ -4,7 +4,7 @@ answer: >-
   Partly. While one instance was down, {failure-rate in stage 3} of the requests failed instead of
   {failure-rate in stage 2}. The shop's memory grew from {memory in stage 2} to {memory in stage 3}.
 about: >-
-  Gain: only the clients of the dead instance fail, instead of all. Price: the memory of two more instances, and
+  Gain: only the clients of the dead instance fail, instead of all. Cost: the memory of two more instances, and
   each client has to choose an address.
 zh:
   question: 一个实例宕机时，三个实例有帮助吗？

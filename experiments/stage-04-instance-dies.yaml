@@ -4,7 +4,7 @@ answer: >-
   Yes. While the instance was down, {failure-rate in stage 4} of the requests failed behind nginx, against
   {failure-rate in stage 3} without it.
 about: >-
-  Gain: nginx sends the requests of the dead instance to the others, so only those in flight can fail. Price: one more
+  Gain: nginx sends the requests of the dead instance to the others, so only those in flight can fail. Cost: one more
   process, through which every request passes.
 zh:
   question: 负载均衡器能掩盖一个实例的宕机吗？

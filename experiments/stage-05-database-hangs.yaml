@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=experiment.schema.json
-question: How long is the shop closed when its database hangs?
+question: How long is the shop down when its database hangs?
 answer: >-
   Without a replica, for the whole hang: {outage (order) in stage 4}. With replicas, orders stopped for
   {outage (order) in stage 5}, and product reads for {outage (hot-sku) in stage 5}.
 about: >-
   The primary stops for 10 s. Gain: a replica is promoted after a few seconds, and products can be read meanwhile.
-  Price: each commit waits for a replica, so that the promoted replica has every confirmed order.
+  Cost: each commit waits for a replica, so that the promoted replica has every confirmed order.
 zh:
   question: 数据库卡住时，商店会停机多久？
   answer: 没有副本时，卡多久就停多久：{outage (order) in stage 4}。有副本时，下单中断 {outage (order) in stage 5}，商品读取中断 {outage (hot-sku) in stage 5}。

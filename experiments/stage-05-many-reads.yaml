@@ -5,7 +5,7 @@ answer: >-
   replicas lagged, {stale-reads in stage 5} of the reads of a new order missed it at the default level, and
   {stale-reads in stage 5 with eventual} at the level eventual.
 about: >-
-  Gain: the replicas answer the reads. Price: they lag. At the default level, read-your-writes, a customer who has just
+  Gain: the replicas answer the reads. Cost: they lag. At the default level, read-your-writes, a customer who has just
   ordered waits for a replica, or reads from the primary. At the level eventual, that customer can miss the order.
 zh:
   question: 副本能替主库分担读请求吗？

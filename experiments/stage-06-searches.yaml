@@ -4,7 +4,7 @@ answer: >-
   It reads {rows-read in stage 5} rows for each search, and only {rows-read in stage 6} with a search service.
 about: >-
   Gain: the search service finds the products in its index, and the database reads one page of them. With its own
-  trigram index, it must read every match to count and sort them. Price: one more process, whose index follows the database with a delay.
+  trigram index, it must read every match to count and sort them. Cost: one more process, whose index follows the database with a delay.
 zh:
   question: 一次搜索要让数据库付出多少？
   answer: 每次搜索要读取 {rows-read in stage 5} 行；有了搜索服务，只需读取 {rows-read in stage 6} 行。

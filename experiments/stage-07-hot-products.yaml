@@ -3,7 +3,7 @@ question: How many SQL statements do hot and missing products cause?
 answer: >-
   Without a cache, {statements in stage 6} statements for each request. With the cache, {statements in stage 7}.
 about: >-
-  Gain: the cache answers for the popular product, and knows which products do not exist. Price: one more server,
+  Gain: the cache answers for the popular product, and knows which products do not exist. Cost: one more server,
   which can be stale, slow or down. "tristate lab cache" attacks it.
 zh:
   question: 热门商品和不存在的商品会引起多少条 SQL？

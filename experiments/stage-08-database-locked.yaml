@@ -5,7 +5,7 @@ answer: >-
   {failure-rate in stage 7}. But {half-done-orders in stage 8} orders stayed half done.
 about: >-
   A restore or a long migration locks every table of the database that holds the accounts. Gain: the products have a
-  database of their own, and stay readable. Price: an order is no longer one transaction, so it can take its stock, and
+  database of their own, and stay readable. Cost: an order is no longer one transaction, so it can take its stock, and
   then stay half done.
 zh:
   question: 账户所在的数据库被锁住时，顾客还能浏览商品吗？

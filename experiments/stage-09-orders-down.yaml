@@ -5,7 +5,7 @@ answer: >-
   {failure-rate in stage 8} in the monolith.
 about: >-
   A bad release of the order code crashes all instances that run it. Gain: the inventory is an application of its own,
-  and keeps answering. Price: more processes, and an order now waits for calls over the network. At both stages, the
+  and keeps answering. Cost: more processes, and an order now waits for calls over the network. At both stages, the
   orders that the crash interrupts can stay PENDING, and then break an invariant. Stage 10 finishes such orders.
 zh:
   question: 所有接单实例都宕机时，顾客还能看到商品吗？

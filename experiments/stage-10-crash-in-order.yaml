@@ -5,7 +5,7 @@ answer: >-
   {half-done-orders in stage 10}.
 about: >-
   A short lock holds orders at their payment, and in that moment every instance that takes orders is killed. No customer
-  retries. Gain: the coordinator finishes each order from its log. Price: more processes, and a log write in each order.
+  retries. Gain: the coordinator finishes each order from its log. Cost: more processes, and a log write in each order.
 zh:
   question: 进程崩溃后，谁来完成它的订单？
   answer: 协调者。没有它时，{half-done-orders in stage 9} 笔订单停在半途；有它时为 {half-done-orders in stage 10} 笔。

@@ -22,7 +22,12 @@ export const frontDoorProblems: readonly FrontDoorProblem[] = [
   { from: 414, status: 414, code: 'uri-too-long', title: 'The address is too long' },
   { from: 494, status: 431, code: 'headers-too-large', title: 'The headers are too large' },
   { from: 500, status: 500, code: 'internal', title: 'An internal error occurred' },
-  { from: 501, status: 501, code: 'not-implemented', title: 'The front door does not support this request' },
+  {
+    from: 501,
+    status: 501,
+    code: 'not-implemented',
+    title: 'The load balancer does not support this request',
+  },
   {
     from: 502,
     status: 502,
@@ -30,7 +35,12 @@ export const frontDoorProblems: readonly FrontDoorProblem[] = [
     title: 'A service of the shop is unavailable: retry',
   },
   { from: 503, status: 503, code: 'overloaded', title: 'Too many requests are in flight: retry later' },
-  { from: 505, status: 505, code: 'not-implemented', title: 'The front door does not support this request' },
+  {
+    from: 505,
+    status: 505,
+    code: 'not-implemented',
+    title: 'The load balancer does not support this request',
+  },
   {
     from: 504,
     status: 504,

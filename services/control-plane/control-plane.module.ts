@@ -254,6 +254,6 @@ function newBooks(
 
 function localBook(audit: Audit, service: string): AuditSource {
   const source = audit.sources().get(service);
-  if (source === undefined) throw new Error(`The books of ${service} are not in this process`);
+  if (source === undefined) throw new Error(`The ledger of ${service} is not in this process`);
   return source;
 }

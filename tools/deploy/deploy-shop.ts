@@ -135,7 +135,7 @@ async function deploy(shell: Shell, cluster: Cluster, options: DeployOptions, gi
     versions.push("The canary's image is the shop's image, because the code has not changed.");
   await image?.loadIntoDocker();
   const address = await confirmShop(shell, cluster.context, url);
-  const summary = `The shop is open on ${cluster.tool}, after ${shell.progress.elapsed()}.`;
+  const summary = `The shop is running on ${cluster.tool}, after ${shell.progress.elapsed()}.`;
   const nextSteps = await listNextSteps(shell, cluster, options, values, address);
   shell.progress.line(['', summary, ...versions, ...warnings, '', ...nextSteps].join('\n'));
 }

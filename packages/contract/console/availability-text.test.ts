@@ -72,19 +72,19 @@ const stage3 = { names: both('monolith'), servers: ['postgres'], nginx: undefine
 
 describe('without traffic, the declared dependencies decide', () => {
   check([
-    [{}, 'Orders, pages and log-ins work.'],
+    [{}, 'Orders, product reads and log-ins work.'],
     [
       { down: ['postgres-1', 'postgres-3'], more: { refusals: { '': 'no-synchronous-replica' } } },
-      'No order is confirmed: no replica of the database can confirm a write. Pages and log-ins work. Start postgres-1 and postgres-3.',
+      'No order is confirmed: no replica of the database can confirm a write. Product reads and log-ins work. Start postgres-1 and postgres-3.',
     ],
     [{ down: ['postgres-1'], more: noPrimary }, 'confirmed: the database has no primary.'],
     [
       { silent: ['postgres-1'], more: { leases: { 'postgres-1': 'valid' } } },
-      'the database has no primary. Pages and log-ins work. Resume or reconnect postgres-1.',
+      'the database has no primary. Product reads and log-ins work. Resume or reconnect postgres-1.',
     ],
     [
       { down: ['postgres-1', 'postgres-2'], more: noPrimary, clusters: waiting(['postgres-2']) },
-      'may replace the lost primary. Pages and log-ins work. Start postgres-1 and postgres-2.',
+      'may replace the lost primary. Product reads and log-ins work. Start postgres-1 and postgres-2.',
     ],
     [
       { down: ['postgres-1'], more: noPrimary, clusters: waiting([], 'cold') },
@@ -98,12 +98,18 @@ describe('without traffic, the declared dependencies decide', () => {
     ],
     [
       { down: postgres, more: noPrimary },
-      'Orders and log-ins fail: the database is down. Some pages may fail.',
+      'Orders and log-ins fail: the database is down. Some product reads may fail.',
     ],
-    [{ down: both('coordinator') }, 'No order is confirmed: coordinator is down. Pages and log-ins work.'],
+    [
+      { down: both('coordinator') },
+      'No order is confirmed: coordinator is down. Product reads and log-ins work.',
+    ],
     [{ more: { term: undefined } }, 'No order is confirmed: no coordinator has taken over yet.'],
-    [{ down: both('inventory') }, 'inventory is down. Some pages may fail. Log-ins work.'],
-    [{ down: [...both('inventory'), 'search'] }, 'Orders and pages fail: inventory and search are down.'],
+    [{ down: both('inventory') }, 'inventory is down. Some product reads may fail. Log-ins work.'],
+    [
+      { down: [...both('inventory'), 'search'] },
+      'Orders and product reads fail: inventory and search are down.',
+    ],
     [{ down: ['account-1'], silent: ['account-2'] }, 'Start account-1. Resume or reconnect account-2.'],
     [{ silent: ['nginx'] }, 'log-ins fail: nginx does not respond. Resume or reconnect nginx.'],
     [{ down: ['store-1', 'store-3'] }, 'log-ins work, although the store has no quorum'],
@@ -112,32 +118,35 @@ describe('without traffic, the declared dependencies decide', () => {
     [{ down: ['control-plane'], silent: ['order-1'] }, 'Some orders may fail: order-1 does not respond'],
     [
       { silent: ['search', 'control-plane'] },
-      'Pages are slow: most responses of search are late. Orders and',
+      'Product reads are slow: most responses of search are late. Orders and',
     ],
-    [{ pulses: { 'order-1': { overloaded: true } } }, 'Orders, pages and log-ins work.'],
+    [{ pulses: { 'order-1': { overloaded: true } } }, 'Orders, product reads and log-ins work.'],
     [
       { ...added, down: both('shipping') },
-      'No order is confirmed: shipping is down. Pages and log-ins work.',
+      'No order is confirmed: shipping is down. Product reads and log-ins work.',
     ],
     [{ ...added, down: ['store-tickets'] }, 'Requests to store-tickets fail: store-tickets is down. Orders,'],
     [{ ...separate, down: ['shipping-postgres'] }, 'No order is confirmed: the shipping database is down.'],
     [
       { ...separate, down: ['store-tickets-postgres'] },
-      'fail: the store-tickets database is down. Orders, pages and log-ins work. Start store-tickets-postgres.',
+      'fail: the store-tickets database is down. Orders, product reads and log-ins work. Start store-tickets-postgres.',
     ],
     [
       { ...stage8, down: [shards[1]] },
-      'Some orders may fail: the order-2 database is down. Pages and log-ins',
+      'Some orders may fail: the order-2 database is down. Product reads and log-ins',
     ],
     [{ ...stage8, down: shards }, 'No order is confirmed: the order-1 database and the order-2 database are'],
     [
       { ...stage8, down: ['shop-account-postgres'] },
-      'log-ins fail: the account database is down. Pages work.',
+      'log-ins fail: the account database is down. Product reads work.',
     ],
-    [{ ...stage3, down: ['postgres'] }, 'Orders, pages and log-ins fail: the database is down.'],
-    [{ ...stage3, down: ['monolith-1'] }, 'Some orders, pages and log-ins may fail: monolith-1 is down.'],
-    [{ ...stage3, down: both('monolith') }, 'Orders, pages and log-ins fail: monolith is down.'],
-    [{ names: [] }, 'It is unknown whether orders, pages and log-ins work'],
+    [{ ...stage3, down: ['postgres'] }, 'Orders, product reads and log-ins fail: the database is down.'],
+    [
+      { ...stage3, down: ['monolith-1'] },
+      'Some orders, product reads and log-ins may fail: monolith-1 is down.',
+    ],
+    [{ ...stage3, down: both('monolith') }, 'Orders, product reads and log-ins fail: monolith is down.'],
+    [{ names: [] }, 'It is unknown whether orders, product reads and log-ins work'],
   ]);
 });
 
@@ -152,21 +161,27 @@ describe('with traffic, the results decide', () => {
     [atOrder({ rejected: 96, served: 4 }), 'Most orders fail: order rejects requests'],
     [
       { atNginx: { pages: [tally({ served: 9 })] }, silent: ['search', 'control-plane'] },
-      'Orders, pages and log-ins work, although',
+      'Orders, product reads and log-ins work, although',
     ],
-    [atOrder({ slow: 9 }), 'Orders are slow: most responses of order are late. Pages and log-ins work. Look'],
-    [atOrder({ failed: 9 }), 'requests fail at order. Pages and log-ins work. Read the logs of order.'],
+    [
+      atOrder({ slow: 9 }),
+      'Orders are slow: most responses of order are late. Product reads and log-ins work. Look',
+    ],
+    [
+      atOrder({ failed: 9 }),
+      'requests fail at order. Product reads and log-ins work. Read the logs of order.',
+    ],
     [
       { atNginx: { logIns: [tally({ rejected: 20 })], pages: [tally({ slow: 9 })] }, silent: ['redis'] },
-      'to shed load. Pages are slow: most responses of nginx are late. Orders work, although redis does not',
+      'to shed load. Product reads are slow: most responses of nginx are late. Orders work, although redis does not',
     ],
-    [orders(tally({ failed: 3 })), 'Orders, pages and log-ins work.'],
-    [orders(tally({ failed: 5, served: 500 })), 'Orders, pages and log-ins work.'],
-    [orders(tally({ failed: 20 }, 6_000)), 'Orders, pages and log-ins work.'],
-    [orders(tally({ failed: 20 }, 2_500), tally({ served: 1 })), 'Orders, pages and log-ins work.'],
+    [orders(tally({ failed: 3 })), 'Orders, product reads and log-ins work.'],
+    [orders(tally({ failed: 5, served: 500 })), 'Orders, product reads and log-ins work.'],
+    [orders(tally({ failed: 20 }, 6_000)), 'Orders, product reads and log-ins work.'],
+    [orders(tally({ failed: 20 }, 2_500), tally({ served: 1 })), 'Orders, product reads and log-ins work.'],
     [
       { ...orders(tally({ rejected: 20 })), down: both('coordinator') },
-      'confirmed: coordinator is down. Pages',
+      'confirmed: coordinator is down. Product reads',
     ],
     [
       { ...orders(tally({ served: 20 }, 1_500)), down: both('order') },

@@ -36,7 +36,7 @@ interface Claim {
 }
 
 const english: AvailabilityWords = {
-  activities: { orders: 'orders', pages: 'pages', logIns: 'log-ins' },
+  activities: { orders: 'orders', pages: 'product reads', logIns: 'log-ins' },
   abilities: {
     no: (what) => `${what} fail`,
     most: (what) => `most ${what} fail`,

@@ -133,10 +133,10 @@ export class BranchRepairs {
       const ranBusinessSql = handler.runs !== undefined && found.difference !== undefined;
       const isWrong =
         difference !== undefined || (ranBusinessSql && (await this.findDoubts(sql, found)).length > 0);
-      return isWrong ? impossible('the stable version would leave wrong books') : {};
+      return isWrong ? impossible('the stable version would leave a wrong ledger') : {};
     } catch (error) {
       if (sqlStateOf(error) === sqlState.retired)
-        return impossible('the transaction is retired, so its books were right, and have changed since');
+        return impossible('the transaction is retired, so its ledger was right, and has changed since');
       if (isLasting(error)) return impossible((error as Error).message);
       throw error;
     }

@@ -128,7 +128,7 @@ export class Fence {
       });
       open = open.filter((branch) => !changes.has(branch));
     }
-    if (open.length > 0) throw new LostWork('The books do not hold what the fence says');
+    if (open.length > 0) throw new LostWork('The ledger does not match the idempotency record');
     return branches.map((branch) => changes.get(branch) as Change);
   }
 

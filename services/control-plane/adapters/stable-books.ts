@@ -19,7 +19,7 @@ export function stableBooks(
       }
       throw new Problem(
         'upstream-unavailable',
-        `No stable instance of ${service} reports its books. It is down or busy`,
+        `No stable instance of ${service} reports its ledger. It is down or busy`,
       );
     });
   return {

@@ -195,7 +195,9 @@ export class Repairs {
   ): Promise<RepairAnswer> {
     const answer = await this.ask(transaction, branch, phase);
     if (answer !== 'unproven') return answer;
-    throw new Error(`The repair has stopped: the books of branch ${branch} do not prove what has happened`);
+    throw new Error(
+      `The repair has stopped: the ledger of branch ${branch} does not prove what has happened`,
+    );
   }
 
   /** Sends `redo` or `undo` to a branch, and retries until the branch answers. Throws after `maxAttempts`. */

@@ -13,7 +13,10 @@ export function checkDeployStages(target: Target): Promise<string> {
   return DeployedShop.use(target, async (deployed) => {
     await installReleased(deployed, 1);
     const replaced = await deployed.replacedBy(async () =>
-      assert.match(await deployed.deploy(), /The shop is open.*! Warning: this release has no volumes/s),
+      assert.match(
+        await deployed.deploy(),
+        /The shop is running on.*! Warning: this release has no volumes/s,
+      ),
     );
     assert.ok(!replaced.includes('postgres-1'), 'the upgrade has replaced the only server');
     for (const stage of [2, 8])

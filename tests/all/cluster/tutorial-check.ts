@@ -12,7 +12,7 @@ const pollMs = 2_000;
 
 /** The results that the tutorial promises, in the order of its commands. All other commands must succeed. */
 const lessons = [
-  { command: /^npm run deploy/, exitCode: 0, output: /CONFIRMED.*The shop is open/s },
+  { command: /^npm run deploy/, exitCode: 0, output: /CONFIRMED.*The shop is running on/s },
   { command: /after-log=crash/, exitCode: 0, output: /☠ crash.*takes over.*CONFIRMED/s },
   { command: /run watch .* kill primary/, exitCode: 0, output: /No confirmed order was lost/ },
   { command: /run watch .*replicas=3/, exitCode: 0, output: /No confirmed order was lost/ },

@@ -92,7 +92,7 @@ function parsePressures(text: string): PressureName[] {
     const name = findName(typed, pressureNames);
     if (name === undefined)
       throw new InvalidArgumentError(
-        `Enter pressures from ${pressureNames.join(', ')}, with commas between them.`,
+        `Enter scenarios from ${pressureNames.join(', ')}, with commas between them.`,
       );
     return name;
   });

@@ -227,7 +227,7 @@ async function restartInterrupted(
   if (restart === undefined) return undefined;
   checkBeforeRestart(restart, request);
   process.stderr.write(
-    '! The launcher has ended in the middle of a run. The shop starts again, in the background, and is closed meanwhile.\n',
+    '! The launcher has ended in the middle of a run. The shop starts again, in the background, and is down meanwhile.\n',
   );
   const beganAtMs = performance.now();
   await startDetached({ ...restart, ...((json ?? events) && { json: true }) });

@@ -24,7 +24,7 @@ const descriptions = {
 export function addRelease(program: Command): void {
   const group = program
     .command('release')
-    .description('start, promote or roll back a new version of a service while the shop is open')
+    .description('start, promote or roll back a new version of a service under live traffic')
     .addHelpText(
       'after',
       '\nFor example: release start -f examples/releases/wrong.yaml --set services.account.canary.percent=25\n' +

@@ -20,7 +20,7 @@ suite('stages', () => {
     const [values] = listStages(chart, 5);
     if (values === undefined) throw new Error('there is no stage 5');
     const text = tell(values);
-    expect(text).toMatch(/^Stage 5, read-write-split\n\n {2}pressure {5}Three instances/);
+    expect(text).toMatch(/^Stage 5, read-write-split\n\n {2}problem {6}Three instances/);
     for (const title of ['change', 'gain', 'new problem'])
       expect(text).toMatch(new RegExp(`^  ${title} +\\S`, 'm'));
     expect(text.replace(/\s+/g, ' ')).toContain(

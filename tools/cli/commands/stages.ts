@@ -39,7 +39,7 @@ export function describe(values: Values): string {
 export function tell(values: Values): string {
   const { number, name, pressure, change, gain, newProblem } = values.stage;
   const paragraphs = [
-    ['pressure', pressure],
+    ['problem', pressure],
     ['change', change],
     ['gain', gain],
     ['new problem', newProblem],

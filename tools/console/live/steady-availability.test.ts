@@ -25,7 +25,7 @@ function show(frames) {
 }
 
 const repeat = (count, ...frames) => Array.from({ length: count }, () => frames).flat();
-const working = 'Orders, pages and log-ins work.';
+const working = 'Orders, product reads and log-ins work.';
 
 test('a failover shows its outage and its end, and not the states between them', () => {
   const promoted = { server: 'silent', primary: 'postgres-2' };
@@ -40,8 +40,8 @@ test('a failover shows its outage and its end, and not the states between them',
     ]),
   ).toEqual([
     working,
-    'No order is confirmed: the database has no primary. Pages and log-ins work. Resume or reconnect postgres-1.',
-    'Orders, pages and log-ins work, although postgres-1 does not respond. Resume or reconnect postgres-1.',
+    'No order is confirmed: the database has no primary. Product reads and log-ins work. Resume or reconnect postgres-1.',
+    'Orders, product reads and log-ins work, although postgres-1 does not respond. Resume or reconnect postgres-1.',
   ]);
 });
 
@@ -51,8 +51,8 @@ test('a failover of one second shows its outage if an order has failed in it', (
     show([{}, ...repeat(2, { server: 'down', primary: null, failed: 2 }), ...repeat(4, promoted)]),
   ).toEqual([
     working,
-    'No order is confirmed: the database has no primary. Pages and log-ins work. Start postgres-1.',
-    'Orders, pages and log-ins work, although postgres-1 is down. Start postgres-1.',
+    'No order is confirmed: the database has no primary. Product reads and log-ins work. Start postgres-1.',
+    'Orders, product reads and log-ins work, although postgres-1 is down. Start postgres-1.',
   ]);
 });
 

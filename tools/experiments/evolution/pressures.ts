@@ -82,7 +82,7 @@ export const gainRows: readonly RowDefinition[] = [
   },
   {
     id: 'rush',
-    pressure: 'A rush on one product',
+    pressure: 'A traffic spike on one product',
     measure: 'failures, on small machines',
     run: 'rush',
     figure: 0,

@@ -55,7 +55,7 @@ function renderLoads(result: BaseResult): string {
       `${factorOf(result.with)} × with shedding`,
     ],
     ...rowsOf('order', 'orders'),
-    ...rowsOf('page', 'product pages'),
+    ...rowsOf('page', 'product reads'),
   ];
   return [
     ...alignColumns(rows, 'right'),

@@ -27,7 +27,7 @@ export class StopAndCopyStep implements StepMethod {
       await work.settleOrders(0);
     }
     await work.processes.stopFormer();
-    report('the shop is closed');
+    report('the downtime has begun');
   }
 
   async start(report: Report): Promise<void> {

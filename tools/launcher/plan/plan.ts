@@ -148,7 +148,7 @@ export function planShop(
   });
   const closed = services.find(({ service }) => !values.frontDoor.enabled && service !== 'monolith');
   if (closed !== undefined)
-    throw new Error(`without a front door only copies of the monolith can serve, not ${closed.name}`);
+    throw new Error(`without a load balancer only the monolith can serve requests, not ${closed.name}`);
   const databases = clusters.flatMap((cluster) => cluster.databases);
   return { store, services, databases, ...withClusters(clusters), redisPort, proxyControlPort };
 }

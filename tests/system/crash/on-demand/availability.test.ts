@@ -80,16 +80,22 @@ describe.each(['shared', 'separate'])('the statement with added services, in the
   const ofDatabases = [
     [
       ['tickets-postgres'],
-      'Requests to tickets fail: the tickets database is down. Orders, pages and log-ins work.',
+      'Requests to tickets fail: the tickets database is down. Orders, product reads and log-ins work.',
     ],
-    [['shipping-postgres'], 'No order is confirmed: the shipping database is down. Pages and log-ins work.'],
-    [['account-postgres'], 'Orders and log-ins fail: the account database is down. Pages work.'],
+    [
+      ['shipping-postgres'],
+      'No order is confirmed: the shipping database is down. Product reads and log-ins work.',
+    ],
+    [['account-postgres'], 'Orders and log-ins fail: the account database is down. Product reads work.'],
   ];
   itSays(used, [
-    [both('shipping'), 'No order is confirmed: shipping is down. Pages and log-ins work.'],
-    [both('tickets'), 'Requests to tickets fail: tickets is down. Orders, pages and log-ins work.'],
-    [both('inventory'), 'No order is confirmed: inventory is down. Some pages may fail. Log-ins work.'],
-    [['redis'], 'Orders, pages and log-ins work, although redis is down. Start redis.'],
+    [both('shipping'), 'No order is confirmed: shipping is down. Product reads and log-ins work.'],
+    [both('tickets'), 'Requests to tickets fail: tickets is down. Orders, product reads and log-ins work.'],
+    [
+      both('inventory'),
+      'No order is confirmed: inventory is down. Some product reads may fail. Log-ins work.',
+    ],
+    [['redis'], 'Orders, product reads and log-ins work, although redis is down. Start redis.'],
     ...(layout === 'separate' ? ofDatabases : []),
   ]);
 });
@@ -97,9 +103,12 @@ describe.each(['shared', 'separate'])('the statement with added services, in the
 describe.each([8, 9])('the statement with a cluster for each shard, at stage %i', (stage) => {
   const shards = ['shop-order-1-postgres', 'shop-order-2-postgres'];
   itSays(useTruth(stage, { settings: [...singleServers, 'postgres.layout=separate'] }), [
-    [[shards[0]], 'Some orders may fail: the order-1 database is down. Pages and log-ins work.'],
-    [shards, 'No order is confirmed: the order-1 database and the order-2 database are down. Pages and'],
-    [['shop-account-postgres'], 'Orders and log-ins fail: the account database is down. Pages work.'],
+    [[shards[0]], 'Some orders may fail: the order-1 database is down. Product reads and log-ins work.'],
+    [
+      shards,
+      'No order is confirmed: the order-1 database and the order-2 database are down. Product reads and',
+    ],
+    [['shop-account-postgres'], 'Orders and log-ins fail: the account database is down. Product reads work.'],
   ]);
 });
 
@@ -142,7 +151,7 @@ describe.each([1, 10])('the statement under load at stage %i', (stage) => {
   itIf(stage === 10)('says that nginx rejects a flood of which no instance learns', async () => {
     const { truth } = used;
     const flood = () =>
-      truth.whileSending('pages', 250, () => truth.says(/^(Some|Most) pages fail: nginx rejects/));
+      truth.whileSending('pages', 250, () => truth.says(/^(Some|Most) product reads fail: nginx rejects/));
     expect(await withFault(['search'], ['slow', '--by', '2s'], flood)).toContain(503);
   });
 
@@ -150,7 +159,7 @@ describe.each([1, 10])('the statement under load at stage %i', (stage) => {
     const { shop, truth } = used;
     const pid = await shop.pidOf('redis');
     const text =
-      'Orders, pages and log-ins work, although redis does not respond. Resume or reconnect redis.';
+      'Orders, product reads and log-ins work, although redis does not respond. Resume or reconnect redis.';
     process.kill(pid, 'SIGSTOP');
     try {
       await truth.says(text);

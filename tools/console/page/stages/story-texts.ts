@@ -10,7 +10,7 @@ export type Story = Readonly<Record<'name' | 'pressure' | 'change' | 'gain' | 'n
 const chinese: Readonly<Record<StageNumber, Story>> = {
   1: {
     name: '单进程',
-    pressure: '新店开张，负载未知。',
+    pressure: '商店刚上线，负载未知。',
     change: '一个进程提供整个商店的服务，PostgreSQL 数据库运行在同一台机器上。',
     gain: '一个订单就是一个本地事务：要么全部提交，要么没有任何影响。',
     newProblem: '进程和数据库争用 CPU 和内存。机器一旦故障，两者都不可用。',
@@ -78,7 +78,7 @@ const chinese: Readonly<Record<StageNumber, Story>> = {
     pressure: '超时之后，订单可能只完成了一半。每个应用的地址列表是固定的，其中包括已经崩溃的实例。',
     change:
       '服务之间通过 gRPC 调用。控制平面检测不可用的实例。协调者为每个订单记录一个决定，由所有服务执行。',
-    gain: '跨三个数据库的订单只有一个结果，即使有进程中途崩溃。商店营业时，每个实例都可以更换。',
+    gain: '跨三个数据库的订单只有一个结果，即使有进程中途崩溃。每个实例都可以不停机更换。',
     newProblem: '每个订单都依赖协调者，备用协调者接管期间订单只能等待。需要运维的进程比任何阶段都多。',
   },
 };

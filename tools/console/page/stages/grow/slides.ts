@@ -58,7 +58,7 @@ price | {processes 10}, not {processes 9} | processes. The control plane watches
 gain | | 一个订单就是一个事务：要么全做，要么不做。
 price | | 一次崩溃就会停机。
 
-让数据库搬出去
+数据库独立部署
 pain | CPU {cpu own-database} | 应用和数据库争用一台机器。 | 过载
 gain | {gain own-database} | 请求吞吐量。这里的一台机器是一份 CPU 配额。 | {gain own-database}
 price | | 多一台机器要运维。

@@ -75,7 +75,7 @@ test('tells a primary that has run alone when a replica has its writes', async (
   expect(await ask('a', 'state=running')).toMatchObject({ action: 'run', replicated: 'yes' });
 });
 
-test('gives the script of the last release the record, from which that script decides', async () => {
+test('answers a report without a state with the record, and no action', async () => {
   await controller.remember({ cloneOrders: { b: 3 } });
   expect(await ask('b', 'data=yes')).toEqual({
     epoch: '2',

@@ -108,7 +108,7 @@ read_record() {
   local answer key value data=no
   has_data && data=yes
   answer=$(ask_failover 3 GET "orders/$MEMBER?data=$data${1-}") || return 1
-  epoch='' primary='' mode='' clone_order='' set_aside_order=0 create='' replicated='' action=''
+  epoch='' primary='' mode='' clone_order='' set_aside_order=0 replicated='' action=''
   while IFS='=' read -r key value; do
     case $key in
       epoch) epoch=$value ;;
@@ -116,7 +116,6 @@ read_record() {
       mode) mode=$value ;;
       clone-order) clone_order=$value ;;
       set-aside-order) set_aside_order=$value ;;
-      create) create=$value ;;
       replicated) replicated=$value ;;
       action) action=$value ;;
     esac
@@ -153,18 +152,6 @@ facts_of_stopped_server() {
   if has_data && ! is_standby && [[ $(pg_controldata "$folder" 2>&1) != *' shut down'$'\n'* ]]; then state=crashed; fi
   echo "$(facts_of_folder)&state=$state&first=$is_first_start&ran-alone=$(yes_if test -e "$ran_alone")\
 &quick-deaths=$quick_deaths&held-seconds=$1&others=$(count_others)"
-}
-
-# Prints the action for a stopped server if the answer has none: during a rolling upgrade, the database failover can be
-# of the last release.
-action_of_record() {
-  if [ "$MEMBER" != "$primary" ]; then
-    if has_data && is_standby && ((clone_order <= $(executed_order))); then echo start; else echo clone; fi
-  elif has_data; then
-    echo start
-  else
-    if [ "$create" = yes ]; then echo create; else echo wait; fi
-  fi
 }
 
 # Creates roles, databases and passwords from the current files. The list and the passwords are separate
@@ -296,7 +283,7 @@ prepare() {
   local since=$SECONDS
   while [ -z "$stopping" ]; do
     if read_record "$(facts_of_stopped_server $((SECONDS - since)))"; then
-      case ${action:-$(action_of_record)} in
+      case $action in
         start) { [ "$MEMBER" = "$primary" ] || follow; } && return ;;
         clone) if clone; then follow && return; else complain "cannot be cloned from $primary yet"; fi ;;
         create) ! has_data && may_create && create_cluster && return ;;
@@ -328,7 +315,7 @@ explain_wait() {
 must_be_replaced() {
   read_record "$(facts_of_folder)&state=running" || return 1
   [ "$replicated" != yes ] || rm -f "$ran_alone"
-  [[ ! -e $leaving && ${action:-$(action_of_record)} =~ ^(stop|clone)$ ]] || return 1
+  [[ ! -e $leaving && $action =~ ^(stop|clone)$ ]] || return 1
   # A replica that is cut off from the primary could not be cloned, and a promotion may need its log.
   ! is_standby || pg_isready -q -t 1 -h "$(host_of "$primary")" -p "$(port_of "$primary")"
 }

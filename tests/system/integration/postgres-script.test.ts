@@ -12,7 +12,7 @@ jest.setTimeout(120_000);
 
 const wrongPassword = '28P01';
 
-/** Records the requests. Without an `action`, it responds like the database failover of the last release. */
+/** Records the requests. Unless a test puts an `action` into the record, the action follows from the record and the report. */
 class FailoverForTest {
   readonly requests: string[] = [];
   record: Record<string, string | number> = {
@@ -28,11 +28,21 @@ class FailoverForTest {
   private readonly server = createServer((request, response) => {
     this.requests.push(`${request.method} ${request.url}`);
     if (request.method === 'POST') return void (this.isSilent || response.end('{"primary":"postgres-2"}'));
-    const lines = Object.entries(this.record).map(([key, value]) => `${key}=${value}\n`);
+    const report = new URL(request.url!, 'http://failover').searchParams;
+    const answer = { ...(report.has('state') && { action: this.decide(report) }), ...this.record };
+    const lines = Object.entries(answer).map(([key, value]) => `${key}=${value}\n`);
     setTimeout(() => response.end(lines.join('')), this.recordDelayMs);
   });
   isSilent = false;
   recordDelayMs = 0;
+
+  private decide(report: URLSearchParams): string {
+    const isReplaced = this.record['primary'] !== 'postgres-1' && report.get('standby') === 'no';
+    if (report.get('state') === 'running') return isReplaced ? 'stop' : 'run';
+    if (isReplaced) return 'clone';
+    if (report.get('data') === 'yes') return 'start';
+    return this.record['create'] === 'yes' ? 'create' : 'wait';
+  }
 
   async start(): Promise<string> {
     await new Promise<void>((resolve) => this.server.listen(0, '127.0.0.1', resolve));

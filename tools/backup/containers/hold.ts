@@ -16,29 +16,19 @@ const succeeds = (work: Promise<unknown>): Promise<boolean> =>
     () => false,
   );
 
+export const containerRuns = ({ shell }: ContainerServer): Promise<boolean> => succeeds(shell.run(['true']));
+
 /** Each volume can have a part of a set, so every container must run, even if its server cannot. */
-export async function awaitContainer(
-  { name, shell, start }: ContainerServer,
-  onWait: (text: string) => void,
-): Promise<void> {
+export async function awaitContainer(server: ContainerServer, onWait: (text: string) => void): Promise<void> {
+  const { name, start } = server;
   await start?.();
   const runs = async (): Promise<boolean> => {
-    if (await succeeds(shell.run(['true']))) return true;
+    if (await containerRuns(server)) return true;
     onWait(`waiting for the container of ${name}`);
     return false;
   };
   if (!(await waitFor(runs, { ...patience, intervalMs: 2_000 })))
     throw new Failure(`The container of ${name} does not run.`);
-}
-
-export async function requireHoldable(servers: readonly ContainerServer[]): Promise<void> {
-  const answers = await Promise.all(
-    servers.map(({ shell, script }) => shell.run(bash('grep -c volume/restoring "$1" || true', script))),
-  );
-  if (answers.includes('0'))
-    throw new Failure(
-      'The servers have the script of an earlier version. Upgrade the shop first. In Kubernetes, the new script reaches the pods within two minutes.',
-    );
 }
 
 /** Returns when the server has stopped. The script has the lock whenever it is past its wait for a restore. */

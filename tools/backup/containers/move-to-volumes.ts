@@ -18,7 +18,7 @@ import { restore, startTimeoutMs } from '../restore.js';
 import { Shell, type Words } from '../shell.js';
 import { checkTarget, writeBackup } from '../write-backup.js';
 import { findContainerSource } from './container-shop.js';
-import { patience, requireHoldable } from './hold.js';
+import { containerRuns, patience } from './hold.js';
 import { deleteTimeoutMs, type KubernetesShop, type Workload } from './kubernetes.js';
 import { ContainerSite } from './restore-containers.js';
 
@@ -144,7 +144,9 @@ export class VolumeMove {
     const installed = await this.helm('get', 'values', shop.name, '--all', '--output', 'json');
     const { stage } = z.object({ stage: z.object({ number: z.int() }) }).parse(JSON.parse(installed));
     const open = await shop.open(stage.number);
-    await requireHoldable(open.servers);
+    const runs = await Promise.all(open.servers.map(containerRuns));
+    const stopped = open.servers.find((_, index) => runs[index] !== true);
+    if (stopped !== undefined) throw new Failure(`The container of ${stopped.name} does not run.`);
     await findContainerSource(open);
     const ofRelease = `app.kubernetes.io/instance=${shop.name}`;
     const claims = await shop.kubectl.run([
@@ -204,11 +206,8 @@ export class VolumeMove {
     });
     await progress.step('wait for the new servers', async () => {
       const { servers } = await shop.open();
-      const allRun = (): Promise<boolean> =>
-        requireHoldable(servers).then(
-          () => true,
-          () => false,
-        );
+      const allRun = async (): Promise<boolean> =>
+        (await Promise.all(servers.map(containerRuns))).every(Boolean);
       if (!(await waitFor(allRun, { ...patience, intervalMs: 2_000 })))
         throw new Failure(
           `The new servers do not start. \`kubectl describe pods --namespace ${shop.namespace}\` has the cause. Then run this command again.`,

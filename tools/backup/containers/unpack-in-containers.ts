@@ -6,7 +6,6 @@ import type { Backup, ClusterBackup } from '../backup.js';
 import { isOrderShard } from '../sql.js';
 import { newUnpackFolder, requireSpace, unpackCluster, type UnpackedCluster } from '../unpack.js';
 import { readSetUp, type ContainerServer, type ContainerShop } from './container-shop.js';
-import { requireHoldable } from './hold.js';
 
 export interface Target {
   readonly name: string;
@@ -23,7 +22,6 @@ export async function checkTargets(backup: Backup, { stage, servers }: Container
     throw new Failure(
       `${backup.name} is from stage ${backup.stage}, and the shop runs at stage ${stage}. If this is the right file, restore it into a shop of stage ${backup.stage}.`,
     );
-  await requireHoldable(servers);
   const targets = await Promise.all(
     Array.from(groupByCluster(servers), async ([name, members]) => {
       const [first] = members as [ContainerServer];

@@ -251,8 +251,8 @@ function findLauncher({ state: path }: EvolveOptions): LauncherClient {
 }
 
 /**
- * Returns the command that stops the shop and starts it again. Earlier releases did not record the options of `up`, so
- * for their shops the command is built from the stage and the port in the launcher's run record.
+ * Returns the command that stops the shop and starts it again. The launcher records the options of `up` only at the
+ * end of a start. During the first start of a stage, the command is built from the stage and the port in the run record.
  */
 function stopAndStartCommand(state: StateFolder): string {
   const run = readRunRecord(state);

@@ -8,7 +8,7 @@ ARG TRISTATE_MIRROR=
 # The URL of a mirror of npm's registry. The build does not see the npm settings of its host.
 ARG TRISTATE_NPM_MIRROR=
 
-FROM ${TRISTATE_MIRROR}node:26-bookworm-slim AS build
+FROM ${TRISTATE_MIRROR}node:26-trixie-slim AS build
 ARG TRISTATE_NPM_MIRROR
 WORKDIR /app
 COPY package.json package-lock.json ./
@@ -17,7 +17,7 @@ COPY . .
 RUN node bootstrap/build.mjs && node bootstrap/build/image.mjs
 
 # Packages for the programs that are not bundled, without their source maps and type declarations.
-FROM ${TRISTATE_MIRROR}node:26-bookworm-slim AS packages
+FROM ${TRISTATE_MIRROR}node:26-trixie-slim AS packages
 ARG TRISTATE_NPM_MIRROR
 WORKDIR /app
 COPY package.json package-lock.json ./
@@ -35,12 +35,12 @@ RUN addons=$(node -p "const { allowScripts = {} } = require('./package.json'); \
       && npm rebuild $addons; \
     fi
 
-FROM ${TRISTATE_MIRROR}node:26-bookworm-slim
+FROM ${TRISTATE_MIRROR}node:26-trixie-slim
 LABEL org.opencontainers.image.title="tristate" \
       org.opencontainers.image.description="A shop that shows what every remote call can end in: success, failure, timeout" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="0.10.0" \
-      org.opencontainers.image.base.name="node:26-bookworm-slim"
+      org.opencontainers.image.base.name="node:26-trixie-slim"
 ENV NODE_ENV=production
 # Half of these threads may look up names. Each dead container can occupy one for seconds.
 ENV UV_THREADPOOL_SIZE=64

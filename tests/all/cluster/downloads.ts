@@ -66,7 +66,7 @@ export function pullOfficialImages(): boolean {
   ]).trim();
   for (const image of [
     `kindest/node:${version}`,
-    'node:26-bookworm-slim',
+    'node:26-trixie-slim',
     'postgres:18',
     'redis:8',
     'nginx:1.30',

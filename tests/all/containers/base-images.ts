@@ -6,7 +6,7 @@ import { installPackages, run, works } from './run.js';
 /** Official images have the program as their entry point, so the compose file contains only its arguments. */
 const withEntryPoint = 'prom/prometheus:v3.5.0';
 /** The images that Dockerfile and docker-compose.yml name. */
-const images = ['node:26-bookworm-slim', 'postgres:18', 'redis:8', 'nginx:1.30', withEntryPoint] as const;
+const images = ['node:26-trixie-slim', 'postgres:18', 'redis:8', 'nginx:1.30', withEntryPoint] as const;
 
 const standIn = 'tristate-stand-in';
 

@@ -38,7 +38,7 @@ function dockerfileForOutput(checkout: string): string {
     .replace(/^FROM .* AS build\n[^]*?(?=^FROM )/m, '')
     .replace('--from=build /app/dist/image', 'dist/image')
     // The engine has only the present base image, which also runs an earlier release.
-    .replaceAll(/node:\d+-bookworm-slim/g, 'node:26-bookworm-slim');
+    .replaceAll(/node:\d+-\w+-slim/g, 'node:26-trixie-slim');
   assert.ok(!shortened.includes('build.mjs') && shortened.includes('COPY dist/image'));
   return shortened;
 }
@@ -70,6 +70,6 @@ export function buildFromOutput(
 export function requireSmall({ environment }: Engine, image: string): void {
   const size = (name: string): number =>
     Number(run('docker', ['image', 'inspect', '--format', '{{.Size}}', name], environment)) / 1e6;
-  const own = Math.round(size(image) - size('node:26-bookworm-slim'));
+  const own = Math.round(size(image) - size('node:26-trixie-slim'));
   if (own > maxOwnMegabytes) throw new Error(`it adds ${own} MB to its base, above ${maxOwnMegabytes} MB`);
 }

@@ -20,7 +20,7 @@ declare -rA recipes=(
   [node]='bookworm systemd systemd-sysv dbus iptables iproute2 conntrack runc procps jq nodejs
     openssh-server sudo curl openssl ca-certificates'
   # Gets the Node that runs the test, which needs this library.
-  [nodejs]='bookworm libatomic1'
+  [nodejs]='trixie libatomic1'
   [servers]='forky postgresql-18 nginx-light redis-server'
 )
 

@@ -31,14 +31,14 @@ make_base_images() {
   build base servers cluster-test/servers
   if [[ $origin == official ]]; then
     for name in "$cache"/official/*.tar; do docker load --quiet --input "$name" > /dev/null; done
-    docker tag node:26-bookworm-slim cluster-test/nodejs
+    docker tag node:26-trixie-slim cluster-test/nodejs
   else
     cp --archive "$(npm root --global)/npm" npm
     cp "$(node --print process.execPath)" nodejs
     build base nodejs cluster-test/nodejs
     for name in "${servers[@]}"; do docker tag cluster-test/servers "$name"; done
   fi
-  build base nodejs-with-local-packages node:26-bookworm-slim
+  build base nodejs-with-local-packages node:26-trixie-slim
 }
 
 make_control_plane() {

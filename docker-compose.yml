@@ -723,7 +723,7 @@ services:
   prometheus:
     <<: *hardened
     profiles: [observability]
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.7
     user: '65534:65534'
     command:
       [
@@ -741,7 +741,7 @@ services:
   jaeger:
     <<: *hardened
     profiles: [tracing]
-    image: jaegertracing/jaeger:2.21.0
+    image: jaegertracing/jaeger:2.23.0
     ports:
       - '127.0.0.1:${TRISTATE_JAEGER_PORT:-16686}:16686'
     tmpfs: ['/tmp:size=64m']
@@ -750,7 +750,7 @@ services:
   grafana:
     <<: *hardened
     profiles: [observability]
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:13.4.1
     user: '472:0'
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: 'true'
@@ -760,6 +760,8 @@ services:
       GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: 'true'
       GF_ANALYTICS_REPORTING_ENABLED: 'false'
       GF_ANALYTICS_CHECK_FOR_UPDATES: 'false'
+      # The Prometheus data source is a plugin in the image. An update would stop it, and then fail on the read-only files.
+      GF_PLUGINS_PREINSTALL_AUTO_UPDATE: 'false'
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/tristate/dashboards/shop.json
     ports:
       - '127.0.0.1:${TRISTATE_GRAFANA_PORT:-3000}:3000'

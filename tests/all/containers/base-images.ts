@@ -4,7 +4,7 @@ import type { Engine } from './engine.js';
 import { installPackages, run, works } from './run.js';
 
 /** Official images have the program as their entry point, so the compose file contains only its arguments. */
-const withEntryPoint = 'prom/prometheus:v3.5.0';
+const withEntryPoint = 'prom/prometheus:v3.13.7';
 /** The images that Dockerfile and docker-compose.yml name. */
 const images = ['node:26-trixie-slim', 'postgres:18', 'redis:8', 'nginx:1.30', withEntryPoint] as const;
 
@@ -13,7 +13,7 @@ const standIn = 'tristate-stand-in';
 const pullTimeoutMs = 120_000;
 const makeTimeoutMs = 900_000;
 
-/** The Debian release that has all of the versions: PostgreSQL 18, Redis 8, nginx 1.30, Prometheus 3.5, Compose 2. */
+/** The Debian release that has all of the versions: PostgreSQL 18, Redis 8, nginx 1.30, Prometheus 3, Compose 2. */
 const release = 'forky';
 const packages = [
   'postgresql-18',

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { chooseValues } from '#launcher/plan/topology.js';
 import { brokenRules } from './naming-rules.js';
 import { containersOf, workloadsOf } from './pods.js';
-import { ChartCopy, objectsOf, render, templateOf, templateOfParent, withoutSecrets } from './render.js';
+import { ChartCopy, normalize, objectsOf, render, templateOf, templateOfParent } from './render.js';
 import { chartFolder } from './tools.js';
 import { defaults } from './values-table.js';
 
@@ -11,7 +11,7 @@ function accepted(values, ...options) {
   chooseValues(chartFolder, { own: { values, sources: [], notices: [] } });
   const { output, errors } = templateOf('tristate', values, '--namespace', 'shop', ...options);
   expect(errors).toBe('');
-  return withoutSecrets(output);
+  return normalize(output);
 }
 
 /** With the pod that `tristate load --in-cluster` creates. */

@@ -155,8 +155,7 @@ export function templateOfParent(release: string, dependencies: readonly object[
 export function render(file: string | undefined, ...sets: string[]): string {
   const { status, output, errors } = template(file, ...sets);
   if (status !== 0) throw new Error(errors);
-  // Helm 4.2 keeps the blank lines at the end of a document, which earlier versions remove.
-  return withoutSecrets(output).replace(/\n\s*\n(?=---\n|$)/g, '\n');
+  return normalize(output);
 }
 
 /** By the text of one document: most of them are the same in all renderings. */
@@ -170,8 +169,13 @@ export function objectsOf(rendered: string): readonly KubernetesObject[] {
   });
 }
 
+/** Makes two outputs comparable. Helm 4.2 keeps the blank lines at the end of a document, which earlier versions remove. */
+export function normalize(rendered: string): string {
+  return withoutSecrets(rendered).replace(/\n\s*\n(?=---\n|$)/g, '\n');
+}
+
 /** Replaces random values, which differ in each output, by a valid base64 text. */
-export function withoutSecrets(rendered: string): string {
+function withoutSecrets(rendered: string): string {
   return rendered.replace(
     /^( {2}[\w.-]*(?:-key|-token|-hash|password|callers\.json): )"[\w+/=]{20,}"$/gm,
     '$1"UkFORE9N"',

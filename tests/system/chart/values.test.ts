@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { removableValues } from '#launcher/plan/values/blanks.js';
 import { mainTypeOf } from '#launcher/plan/values/schema.js';
 import { sampleOf } from '../../support/run/runs-all.js';
-import { render, template, withoutSecrets } from './render.js';
+import { normalize, render, template } from './render.js';
 import { chartFolder } from './tools.js';
 import { defaults, leaves, resolved, schema, type Leaf, type SchemaNode } from './values-table.js';
 
@@ -111,7 +111,7 @@ function changesSomething({ path: leaf, node, value }: Leaf): boolean {
   const other = anotherValue(leaf, node, value);
   const { status, output, errors } = template(file, `${leaf}=${JSON.stringify(other)}`);
   if (status !== 0) return errors.includes('validation.yaml');
-  return withoutSecrets(output) !== renderedOnce(file);
+  return normalize(output) !== renderedOnce(file);
 }
 
 const rendered = new Map<string, string>();

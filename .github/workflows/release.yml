@@ -50,7 +50,7 @@ jobs:
       - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with: { node-version: 26, cache: npm }
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
-        with: { version: v4.1.4 }
+        with: { version: v4.3.3 }
       - name: Join both architectures under one tag
         env: { GH_TOKEN: '${{ github.token }}' }
         run: |

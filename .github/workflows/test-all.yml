@@ -27,7 +27,7 @@ jobs:
         # The tests of upgrades build the earlier releases from their commits.
         with: { fetch-depth: 0 }
       - uses: azure/setup-helm@dda3372f752e03dde6b3237bc9431cdc2f7a02a2 # v5.0.0
-        with: { version: v4.1.4 }
+        with: { version: v4.3.3 }
       - name: Install micromamba, with which the tests install Kubernetes
         run: |
           "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/mamba" micromamba=2

@@ -52,12 +52,7 @@ export async function main(args: readonly string[]): Promise<void> {
     )
     .option('--context <name>', `context of kubectl, whose nodes have the image ${image}`)
     .option('--disposable', 'the context is a kind cluster that the checks may pause, restart and deploy to')
-    .addOption(
-      new Option('--minikube', 'run the tutorial, or the check "deploy loop", on minikube').conflicts([
-        'context',
-        'keep',
-      ]),
-    )
+    .addOption(new Option('--minikube', 'run the tutorial on minikube').conflicts(['context', 'keep']))
     .option(
       '--repeat <count>',
       'repeat the checks "calm: …", with medians, and "deploy under orders"',
@@ -150,11 +145,10 @@ function selectChecks(
     asUser,
   ];
   const ofChart = new ChartChecks(target).all();
-  const ofKind = [...ofChart, underOrders, stages, unkind, newCluster];
-  const all = [...(minikube ? [] : ofKind), loop, tutorial];
+  const ofKind = [...ofChart, underOrders, stages, unkind, newCluster, loop];
+  const all = [...(minikube ? [] : ofKind), tutorial];
   const matches = patterns.flatMap((pattern) => findMatches(all, pattern, command));
-  const byDefault = minikube ? [tutorial] : all;
-  const chosen = patterns.length === 0 ? [...byDefault] : matches;
+  const chosen = patterns.length === 0 ? [...all] : matches;
   if (chosen.some(([, , needs]) => needs?.installation !== false)) chosen.push(ofChart[0]);
   if (
     repeat !== undefined &&

@@ -5,14 +5,31 @@ import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { releases as badReleases } from '../../system/bad-releases/catalogue.js';
 import { knownBugs } from '../../system/mutations/shop/known-bugs.js';
+import { cases as comparisons } from '../../system/processes/on-demand/own-server-cases.js';
 import { lastRelease, releases } from '../../system/releases/read-surface.js';
 import { gate, upgradeSuite } from './gate.js';
 import { listHarnesses } from './harnesses.js';
 
 const harnesses = listHarnesses();
 const units = [...gate, ...harnesses];
-const argumentsOf = (script) =>
-  units.filter(({ command }) => command[0].endsWith(`/${script}.mjs`)).map(({ command }) => command.slice(1));
+/** The units, with one entry for each share of a harness. */
+const runs = [
+  ...gate,
+  ...harnesses.flatMap(
+    (one) =>
+      one.shares?.map((_, seed) => ({ ...one, command: [...one.command, ...one.withSeed(seed).args] })) ??
+      one,
+  ),
+];
+const argumentsOf = (script, all = runs) =>
+  all.filter(({ command }) => command[0].endsWith(`/${script}.mjs`)).map(({ command }) => command.slice(1));
+const runsOfTest = (suite: string, test: string) =>
+  runs
+    .filter(
+      ({ command }) =>
+        command.includes(suite) && new RegExp(command[command.indexOf('-t') + 1], 'i').test(test),
+    )
+    .map(({ name }) => name);
 const sorted = (names: string[]) => names.toSorted();
 const node = (...args) =>
   execFileSync(process.execPath, args, {
@@ -60,7 +77,7 @@ it('has each suite on demand exactly once, and each suite that takes a sample', 
     .split('\n')
     .filter((line) => line.endsWith('.ts'))
     .map((path) => relative('.', path));
-  const lists = argumentsOf('test').filter((args) => args.includes('--runTestsByPath'));
+  const lists = argumentsOf('test', units).filter((args) => args.includes('--runTestsByPath'));
   const suites = lists.map((args) => args.filter((arg) => arg.endsWith('.ts')));
   expect(suites).not.toContainEqual([]);
   const onDemand = (paths: string[]) =>
@@ -72,10 +89,7 @@ it('has each suite on demand exactly once, and each suite that takes a sample', 
 });
 
 it('has each test of an upgrade exactly once, and the data of each release in the gate', () => {
-  const ownersOf = (test: string) =>
-    units
-      .filter(({ command }) => command.includes(upgradeSuite) && new RegExp(command[2], 'i').test(test))
-      .map(({ name }) => name);
+  const ownersOf = (test: string) => runsOfTest(upgradeSuite, test);
   const source = readFileSync(upgradeSuite, 'utf8');
   const [afterStop, afterKill] = source.match(/(?<=it\(')is replaced after [^']+/g);
   for (const commit of releases.slice(0, -1)) {
@@ -84,7 +98,14 @@ it('has each test of an upgrade exactly once, and the data of each release in th
   }
   for (const test of [`the release ${lastRelease} ${afterKill}`, `a rolling upgrade from ${lastRelease}`])
     expect(ownersOf(test)).toEqual(['upgrade/last-release']);
-  expect(ownersOf('a new test')).toEqual(['older-releases']);
+  expect(ownersOf('a new test')).toEqual(releases.slice(0, -1).map(() => 'older-releases'));
+});
+
+it('has each comparison in exactly one share', () => {
+  for (const name of Object.keys(comparisons))
+    expect(runsOfTest('tests/system/processes/on-demand/own-servers-verdicts.test.ts', name)).toEqual([
+      'comparisons',
+    ]);
 });
 
 it('has each check on kind exactly once, between the installation and the invariants if it needs them', () => {
@@ -120,8 +141,9 @@ it('has each case of the crash campaign exactly once', () => {
 it('has each known bug and each bad release exactly once', () => {
   for (const { bug } of knownBugs)
     expect(argumentsOf('test-mutations').filter(([word]) => bug.includes(word))).toHaveLength(1);
-  for (const { protocol } of badReleases)
-    expect(argumentsOf('test-bad-releases').filter(([name]) => name === protocol)).toHaveLength(1);
+  expect(sorted(argumentsOf('test-bad-releases').flat())).toEqual(
+    sorted(badReleases.map(({ name }) => name)),
+  );
 });
 
 it('publishes a release only after the gate', () => {

@@ -1,8 +1,11 @@
 /** The harnesses of `npm run test:search`: all tests that the gate omits. */
 import { withImports } from '#bootstrap/build/imports.mjs';
 import { listSources } from '#bootstrap/shared/folders.mjs';
+import { releases as badReleases } from '../../system/bad-releases/catalogue.js';
 import { crashActions, provenProtocols } from '../../system/crash/cases.js';
 import { knownBugs } from '../../system/mutations/shop/known-bugs.js';
+import { cases as comparisons } from '../../system/processes/on-demand/own-server-cases.js';
+import { releases } from '../../system/releases/read-surface.js';
 import { guideSuite, tutorialSuite, upgradeSuite, upgradeTestsOfGate } from './gate.js';
 import { newUnit, type Unit } from './unit.js';
 
@@ -11,6 +14,8 @@ export interface Harness extends Unit {
   readonly code: readonly string[];
   /** Returns the further arguments and variables for a seed. Without it, each run tests the same cases. */
   readonly withSeed?: (seed: number) => { readonly args?: string[]; readonly env?: Unit['env'] };
+  /** For a fixed list of which each seed runs one share: the further arguments of each share. */
+  readonly shares?: readonly string[][];
 }
 
 const shopCode = ['packages/', 'services/', 'proto/', 'tools/launcher/'];
@@ -21,6 +26,7 @@ const clusterCode = [...imageCode, 'tools/deploy/', 'tests/all/cluster/'];
 
 const combinationSuite = 'tests/system/crash/on-demand/combinations.test.ts';
 const sequenceSuite = 'tests/system/crash/on-demand/evolve-sequences.test.ts';
+const comparisonSuite = 'tests/system/processes/on-demand/own-servers-verdicts.test.ts';
 const failoverSuite = 'tests/system/simulation/failover.test.ts';
 
 /** A covering set has about 30 runs, and takes two hours. So a seed plays only three of its first 24 runs. */
@@ -28,6 +34,15 @@ const runsOfSeed = (seed: number): string =>
   `^run-0?(${[1, 2, 3].map((run) => 3 * (seed % 8) + run).join('|')}) `;
 
 const seedOption: Harness['withSeed'] = (seed) => ({ args: ['--seed', `${seed}`] });
+
+/** For a long list of similar cases. The minutes of `unit` are those of one share. */
+function inShares(unit: Unit, code: readonly string[], shares: readonly string[][]): Harness {
+  return { ...unit, code, shares, withSeed: (seed) => ({ args: shares[seed % shares.length] }) };
+}
+
+/** Deals the names like cards, so that neighbours in a list, which are often alike, go to different shares. */
+const deal = (names: readonly string[], count: number): string[][] =>
+  Array.from({ length: count }, (_, share) => names.filter((_name, index) => index % count === share));
 
 const seededHarnesses: Harness[] = [
   {
@@ -82,10 +97,8 @@ const suiteRows: Row[] = [
   ['chart', 1, 'chart/'],
   ['database', 1, 'database/'],
   ['arm', 4, 'other-machines/on-demand/arm'],
-  ['comparisons', 22, 'processes/on-demand/own-servers'],
   ['processes', 1, '(processes|other-machines)/'],
-  ['planted-bugs/raft', 15, 'mutations/raft/on-demand/find'],
-  ['planted-bugs/simulation', 10, '(simulation|mutations)/'],
+  ['planted-bugs', 10, '(simulation|mutations)/'],
   ['soak', 15, 'stage-10/on-demand/soak'],
   ['stage-10', 12, 'stage-10/'],
   ['load/workshop', 13, 'load/on-demand/workshop'],
@@ -118,7 +131,7 @@ function isSampled(suite: string): boolean {
 }
 
 function suiteHarnesses(): Harness[] {
-  const placed = [guideSuite, tutorialSuite, upgradeSuite, combinationSuite, sequenceSuite];
+  const placed = [guideSuite, tutorialSuite, upgradeSuite, combinationSuite, sequenceSuite, comparisonSuite];
   const suites = listSources()
     .filter((path) => /\.(test|spec|e2e-spec)\.ts$/.test(path) && !placed.includes(path))
     .filter((path) => path.includes('/on-demand/') || isSampled(path));
@@ -173,32 +186,55 @@ function clusterUnits(): Unit[] {
     ...[...sharedClusterRows, ...ownClusterRows].map(([name, minutes, ...checks]) =>
       newUnit(`cluster/${name}`, minutes, 'test-cluster', ...checks),
     ),
-    newUnit('minikube/deploy-loop', 14, 'test-cluster', '--minikube', '^deploy loop'),
     newUnit('minikube/tutorial', 20, 'test-cluster', '--minikube', "^the developer's tutorial"),
   ];
 }
 
-function campaignUnits(): Unit[] {
+function campaignHarnesses(): Harness[] {
   const otherActions = crashActions.filter((action) => action !== 'crash').join();
-  return provenProtocols.flatMap((protocol) => [
-    newUnit(`campaign/${protocol}/crashes`, 7, 'crash', '--protocol', protocol, '--action', 'crash'),
-    newUnit(`campaign/${protocol}/other`, 7, 'crash', '--protocol', protocol, '--action', otherActions),
-    newUnit(`campaign/${protocol}/transfers`, 7, 'crash', '--protocol', protocol, '--transfers'),
+  const protocols = provenProtocols.map((protocol) => ['--protocol', protocol]);
+  return [
+    newUnit('campaign/crashes', 7, 'crash', '--action', 'crash'),
+    newUnit('campaign/other', 7, 'crash', '--action', otherActions),
+    newUnit('campaign/transfers', 7, 'crash', '--transfers'),
+  ].map((unit) => inShares(unit, crashCode, protocols));
+}
+
+/** The gate opens the data of every release after a kill. Each share adds one release after a stop, and all further tests. */
+function olderReleasesHarness(): Harness {
+  const shares = releases
+    .slice(0, -1)
+    .map((commit) => ['-t', `^(?!.*(${upgradeTestsOfGate}))(?!the release (?!${commit} ))`]);
+  const unit = newUnit('older-releases', 10, 'test', '--runTestsByPath', upgradeSuite);
+  return inShares(unit, [...shopCode, upgradeSuite], shares);
+}
+
+function comparisonsHarness(): Harness {
+  const shares = deal(Object.keys(comparisons), 3).map((names) => [
+    '-t',
+    `^(${names.map((name) => RegExp.escape(name)).join('|')})$`,
   ]);
+  const unit = newUnit('comparisons', 9, 'test', '--runTestsByPath', comparisonSuite);
+  return inShares(unit, [...shopCode, 'tools/', 'tests/system/processes/'], shares);
+}
+
+function badReleasesHarness(): Harness {
+  const names = badReleases.map(({ name }) => name);
+  const code = ['services/', 'tools/experiments/', 'tests/system/bad-releases/'];
+  return inShares(newUnit('bad-releases', 12, 'test-bad-releases'), code, deal(names, 4));
 }
 
 function mutationHarnesses(): Harness[] {
-  return [...new Set(knownBugs.map(({ bug }) => bug.replace(/:.*/, '')))].map((subject) => ({
-    ...newUnit(
-      `mutations/${subject.toLowerCase().replaceAll(' ', '-')}`,
-      subject === 'answers' ? 13 : 1,
-      'test-mutations',
-      `${subject}:`,
-    ),
-    code: knownBugs
-      .filter(({ bug }) => bug.startsWith(`${subject}:`))
-      .flatMap(({ file, suite }) => [file, suite]),
-  }));
+  return Array.from(
+    Map.groupBy(knownBugs, ({ bug }) => bug.replace(/:.*/, '')),
+    ([subject, bugs]) => {
+      const name = `mutations/${subject.toLowerCase().replaceAll(' ', '-')}`;
+      const code = bugs.flatMap(({ file, suite }) => [file, suite]);
+      if (subject !== 'answers') return { ...newUnit(name, 1, 'test-mutations', `${subject}:`), code };
+      const shares = bugs.map(({ bug }) => [bug]);
+      return inShares(newUnit(name, 3, 'test-mutations'), code, shares);
+    },
+  );
 }
 
 const watching = (code: readonly string[], ...units: Unit[]): Harness[] =>
@@ -206,11 +242,10 @@ const watching = (code: readonly string[], ...units: Unit[]): Harness[] =>
 
 /** Harnesses that have never run start in this order. */
 export function listHarnesses(): Harness[] {
-  const otherUpgrades = ['-t', `^(?!.*(${upgradeTestsOfGate}))`, '--runTestsByPath', upgradeSuite];
   return [
     ...seededHarnesses,
-    ...watching(crashCode, ...campaignUnits()),
-    ...watching([...shopCode, upgradeSuite], newUnit('older-releases', 30, 'test', ...otherUpgrades)),
+    ...campaignHarnesses(),
+    olderReleasesHarness(),
     ...watching(clusterCode, ...clusterUnits()),
     ...watching(
       [...imageCode, 'docker-compose.yml', 'tests/all/containers/'],
@@ -225,10 +260,8 @@ export function listHarnesses(): Harness[] {
       newUnit('installations', 5, 'test-package', '--all'),
     ),
     ...suiteHarnesses(),
-    ...watching(
-      ['services/', 'tools/experiments/', 'tests/system/bad-releases/'],
-      ...provenProtocols.map((name) => newUnit(`bad-releases/${name}`, 12, 'test-bad-releases', name)),
-    ),
+    comparisonsHarness(),
+    badReleasesHarness(),
     ...mutationHarnesses(),
   ];
 }

@@ -39,14 +39,15 @@ import { accountLedger } from '../transfers/adapters/account-ledger.js';
 
 /**
  * Amounts that transactions have debited and not refunded. It also shows a second debit of the same
- * transaction, and a refund of another amount.
+ * transaction, and a refund of another amount. Without the `ORDER BY`, PostgreSQL would keep a buffer for each gid of a
+ * page at once, and move some of them to the disk.
  */
 const moneyBook: BookQuery = {
   book: Book.MONEY,
   name: 'account-money',
   gids: 'SELECT gid FROM account.entries',
   text: `
-    SELECT gid, string_agg(account_id || ':' || amount_minor * times, ',') AS content,
+    SELECT gid, string_agg(account_id || ':' || amount_minor * times, ',' ORDER BY branch) AS content,
            sum(amount_minor * times)::bigint AS amount_minor
     FROM (${accountLedger.standing}) AS debit
     GROUP BY gid`,

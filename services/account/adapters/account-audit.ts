@@ -121,13 +121,14 @@ export class AccountAudit implements AuditSource {
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
     const sql = serverFor(this.database, request);
-    const [[sums], [held], prepared, ofBalances, ...ofTransfers] = await Promise.all([
-      sql.run(totals, []),
-      sql.run(holds, []),
-      checkPrepared(this.database),
-      checkInvariant(sql, balanceInvariant, 'account-balance-invariant'),
-      ...transferInvariants.map((one, index) => checkInvariant(sql, one, `transfer-invariant-${index + 1}`)),
-    ]);
+    // One after the other: each concurrent statement would open a connection, which keeps its memory for minutes.
+    const [sums] = await sql.run(totals, []);
+    const [held] = await sql.run(holds, []);
+    const prepared = await checkPrepared(this.database);
+    const ofBalances = await checkInvariant(sql, balanceInvariant, 'account-balance-invariant');
+    const ofTransfers: SummarizeReply['laws'] = [];
+    for (const [index, one] of transferInvariants.entries())
+      ofTransfers.push(await checkInvariant(sql, one, `transfer-invariant-${index + 1}`));
     const opening = BigInt(sums?.opening ?? 0);
     const balances = BigInt(sums?.balances ?? 0);
     const taken = BigInt(sums?.taken ?? 0);

@@ -57,12 +57,26 @@ const skusWhere = (condition: string): string => `
     array_to_string((array_agg(sku ORDER BY sku COLLATE "C") FILTER (WHERE ${condition}))[:${maxNamedSkus}], ', ') ||
     coalesce(' and ' || nullif(greatest(count(*) FILTER (WHERE ${condition}) - ${maxNamedSkus}, 0), 0) || ' more', '')`;
 
+/** Two quantities of a product that must be equal. */
+type Pair = readonly [one: string, other: string];
+
+const pairs = {
+  wrong: ['available + reserved + sold', 'initial'],
+  sold: ['sold', 'coalesce(moved.quantity, 0)'],
+  reserved: ['reserved', 'coalesce(aside.quantity, 0)'],
+} as const satisfies Record<string, Pair>;
+
+const differs = ([one, other]: Pair): string => `${one} <> ${other}`;
+
 /** Names the products for which two quantities differ. The sum of the differences shows whether the damage grows. */
-const skusWithDifferent = (one: string, other: string): string => `
+const skusWithDifferent = ([one, other]: Pair): string => `
     CASE WHEN bool_or(${one} <> ${other})
       THEN json_build_object('skus', ${skusWhere(`${one} <> ${other}`)}, 'offBy', sum(abs(${one} - ${other}))) END`;
 
-/** The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. */
+/**
+ * The sums are materialized. Otherwise PostgreSQL may read all movements once for each product. Without the last
+ * condition, it would sort all products for the lists of names.
+ */
 const wrongSkus: Statement<SkuRow> = {
   name: 'inventory-invariants',
   text: `
@@ -72,13 +86,14 @@ const wrongSkus: Statement<SkuRow> = {
     ), aside AS MATERIALIZED (
       SELECT sku, sum(quantity) AS quantity FROM inventory.reservations GROUP BY sku
     )
-    SELECT count(*)::int AS checked,
-           ${skusWithDifferent('available + reserved + sold', 'initial')} AS wrong,
-           ${skusWithDifferent('sold', 'coalesce(moved.quantity, 0)')} AS sold,
-           ${skusWithDifferent('reserved', 'coalesce(aside.quantity, 0)')} AS reserved,
+    SELECT (SELECT count(*)::int FROM inventory.products) AS checked,
+           ${skusWithDifferent(pairs.wrong)} AS wrong,
+           ${skusWithDifferent(pairs.sold)} AS sold,
+           ${skusWithDifferent(pairs.reserved)} AS reserved,
            (SELECT count(DISTINCT gid)::int FROM inventory.reservations
             WHERE at < now() - interval '${undecidedAfterSeconds} seconds') AS forgotten
-    FROM inventory.products LEFT JOIN moved USING (sku) LEFT JOIN aside USING (sku)`,
+    FROM inventory.products LEFT JOIN moved USING (sku) LEFT JOIN aside USING (sku)
+    WHERE ${Object.values(pairs).map(differs).join(' OR ')}`,
 };
 
 export class InventoryAudit implements AuditSource {

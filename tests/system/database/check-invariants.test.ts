@@ -231,8 +231,9 @@ describe('the invariants', () => {
   });
 
   it('miss stock', async () => {
-    await doctor('UPDATE inventory.products SET available = available - 1 WHERE sold = 2');
-    expect(await brokenInvariants()).toEqual([stock]);
+    await doctor('UPDATE inventory.products SET available = available - 1 WHERE price_minor = 990');
+    const { laws } = await checkInvariants(newBooks(), 0);
+    expect(laws.filter(({ ok }) => !ok)).toMatchObject([{ name: stock, expected: '2 skus', extent: 1 }]);
   });
 
   it('see an order that stays PENDING', async () => {

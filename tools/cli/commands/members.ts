@@ -1,10 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Option, type Command } from 'commander';
 import { canaryName } from '#contract/canaries.js';
+import type { ProcessPulse } from '#contract/control/process-openapi.js';
 import type { ListedMembers } from '#contract/membership/listed-members.js';
 import { detectorNames, type DetectorName } from '#protocols/failure-detector/detector.js';
 
 import { findShop } from '../find-shop.js';
+import type { ControlClient } from '#client/control-client.js';
 import { Failure } from '#client/failure.js';
 import { listUnknown } from '#client/inspect-remote-shop.js';
 import type { MembersClient } from '#client/members-client.js';
@@ -39,12 +41,10 @@ export function addMembers(program: Command): void {
 
 async function members(options: MembersOptions): Promise<void> {
   const { json, watch, detector } = options;
-  const { members: client, processes } = (await findShop(options)).control;
+  const { control } = await findShop(options);
+  const client = control.members;
   const first = detector === undefined ? await client.list() : await client.switchDetector(detector);
-  // The control plane is no member, and a canary is planned only while it is a member.
-  const planned = (json ? [] : await processes.list()).filter(
-    ({ name, service }) => service !== 'control-plane' && !name.startsWith(canaryName(service)),
-  );
+  const planned = json ? [] : await listPlanned(control, first);
   const describe = (view: ListedMembers): string => membersTable(view, listUnknown(planned, view.members));
   if (watch !== true) {
     if (json) printJson(first);
@@ -57,6 +57,16 @@ async function members(options: MembersOptions): Promise<void> {
     else show(typeof view === 'string' ? `${view}\n` : describe(view));
     await delay(watchEveryMs);
   }
+}
+
+/** The processes that should be members. Their pulses take a request to each, and only matter if one seems missing. */
+async function listPlanned(control: ControlClient, view: ListedMembers): Promise<ProcessPulse[]> {
+  // The control plane is no member, and a canary is planned only while it is a member.
+  const isPlanned = ({ name, service }: ProcessPulse): boolean =>
+    service !== 'control-plane' && !name.startsWith(canaryName(service));
+  const named = (await control.topology().catch(() => undefined))?.processes.filter(isPlanned);
+  if (named !== undefined && listUnknown(named, view.members).length === 0) return named;
+  return (await control.processes.list()).filter(isPlanned);
 }
 
 /** Prints that the control plane is unavailable, and continues to watch. */

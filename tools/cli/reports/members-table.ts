@@ -31,7 +31,8 @@ export function membersTable(
   { version, detector, settled, members }: ListedMembers,
   missing: readonly { readonly name: string }[] = [],
 ): string {
-  const ordered = [...members].sort((one, other) => one.name.localeCompare(other.name));
+  // The names are in lower case, and loading the collation of `localeCompare` would slow down the command.
+  const ordered = members.toSorted((one, other) => (one.name < other.name ? -1 : 1));
   const rows = [columns.map(([title]) => title), ...ordered.map((one) => columns.map(([, of]) => of(one)))];
   const lines = alignColumns(rows);
   const head = `view ${version}, failure detector ${detector}`;

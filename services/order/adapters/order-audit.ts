@@ -15,7 +15,6 @@ import {
   pendingContent,
   checkPrepared,
   serverFor,
-  toTotal,
   type AuditSource,
   type BookQuery,
 } from '#transactions/audit/audit.js';
@@ -42,14 +41,19 @@ const moneyBook: BookQuery = {
   text: entriesWith(`account_id || ':' || total_minor`, 'total_minor'),
 };
 
-/** Items that confirmed orders have taken out of stock. */
+const movementOf = (item: string): string => `(${item} ->> 'sku') || '*' || (${item} ->> 'quantity')`;
+
+/** Items that confirmed orders have taken out of stock. Most orders have one item, and need no subquery. */
 const stockBook: BookQuery = {
   book: Book.STOCK,
   name: 'order-stock',
   gids,
   text: entriesWith(
-    `(SELECT string_agg((item ->> 'sku') || '*' || (item ->> 'quantity'), ',' ORDER BY (item ->> 'sku') COLLATE "C")
-      FROM jsonb_array_elements(items) AS item)`,
+    `CASE jsonb_array_length(items)
+      WHEN 1 THEN ${movementOf('items -> 0')}
+      ELSE (SELECT string_agg(${movementOf('item')}, ',' ORDER BY (item ->> 'sku') COLLATE "C")
+            FROM jsonb_array_elements(items) AS item)
+    END`,
     '0::bigint',
   ),
 };
@@ -73,11 +77,6 @@ const pending: Statement<{ id: string; lost: boolean }> = {
     SELECT id::text, created_at < now() - interval '30 seconds' AS lost FROM orders.orders
     WHERE id = ANY (ARRAY(SELECT id FROM orders.orders WHERE status = 'PENDING' UNION ALL TABLE orders.unacknowledged))
     ORDER BY id LIMIT ${maxPending}`,
-};
-
-const confirmed: Statement<{ total: string }> = {
-  name: 'order-confirmed-total',
-  text: `SELECT coalesce(sum(total_minor), 0) AS total FROM orders.orders WHERE status = 'CONFIRMED'`,
 };
 
 const costOf = (item: string): string =>
@@ -114,12 +113,10 @@ export class OrderAudit implements AuditSource {
   }
 
   async summarize(request?: SummarizeRequest): Promise<SummarizeReply> {
-    const [open, sums, prepared, ofTotals] = await Promise.all([
-      this.ofAll((shard) => serverFor(shard, request).run(pending, [])),
-      this.ofAll((shard) => serverFor(shard, request).run(confirmed, [])),
-      checkPrepared(...this.shards),
-      this.checkTotals(request),
-    ]);
+    // One after the other: each concurrent statement would open a connection, which keeps its memory for minutes.
+    const open = await this.ofAll((shard) => serverFor(shard, request).run(pending, []));
+    const prepared = await checkPrepared(...this.shards);
+    const ofTotals = await this.checkTotals(request);
     const lost = open.filter((order) => order.lost).map(({ id }) => id);
     const invariant = {
       name: invariantNames.pendingOrders,
@@ -131,12 +128,7 @@ export class OrderAudit implements AuditSource {
     return {
       laws: [invariant, prepared, ofTotals],
       pendingGids: open.map(({ id }) => id),
-      totals: [
-        toTotal(
-          'confirmed',
-          sums.reduce((sum, { total }) => sum + BigInt(total), 0n),
-        ),
-      ],
+      totals: [],
     };
   }
 

@@ -71,7 +71,7 @@ async function measure(shop: BenchShop, way: Way, progress: Progress): Promise<E
   const confirmedOrders = customer.confirmed.length;
   const differences = listDifferences(await progress.step('sums of the customers', () => customer.audit()));
   if (differences.length > 0)
-    throw new Failure(`The shop differs from the books of its customers: ${differences.join('; ')}`);
+    throw new Failure(`The shop differs from the ledgers of its customers: ${differences.join('; ')}`);
   const { count: requests, failures } = firstAttempts;
   if (failures.length > 0)
     progress.line(`! ${failures.length} requests failed: ${[...new Set(failures)].join(', ')}`);

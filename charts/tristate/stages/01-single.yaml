@@ -2,7 +2,7 @@ stage:
   number: 1
   name: single
   pressure: >-
-    A new shop opens, and its load is unknown.
+    A new shop goes live, and its load is unknown.
   change: >-
     One process serves the whole shop. Its PostgreSQL database runs on the same machine.
   gain: >-

@@ -9,7 +9,7 @@ stage:
     one decision for each order, and every service carries it out.
   gain: >-
     An order across three databases has one outcome, even if a process crashes midway. Each instance can be
-    replaced while the shop is open.
+    replaced without downtime.
   newProblem: >-
     Every order depends on the coordinator, and waits while its standby takes over. There are more processes
     to operate than at any other stage.

@@ -56,7 +56,7 @@ export function readSections(): Section[] {
   ].map(omitCompetingColumns);
 }
 
-/** Only the table Orders says how fast the default shop sells. These tables keep their ratios, and omit their own rates and latencies. */
+/** Only the table Orders gives the throughput of the default shop. These tables keep their ratios, and omit their own rates and latencies. */
 const competingColumns: Readonly<Record<string, readonly string[]>> = {
   Steps: ['lone request, ms'],
   'Four instances beside one': ['lone order, ms'],

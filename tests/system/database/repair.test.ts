@@ -317,7 +317,7 @@ describe('a repair changes nothing', () => {
     plant('debitAccount', unrecorded(-100));
     const gid = await order('tcc');
     expect(await attempt(gid)).toEqual(refused(/balance 900 .* entries give 1000/));
-    await expect(shop.coordinator.repair(gid)).rejects.toThrow('do not prove');
+    await expect(shop.coordinator.repair(gid)).rejects.toThrow('does not prove');
     expect(await sums()).toEqual(sold);
   });
 

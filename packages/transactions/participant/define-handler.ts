@@ -207,12 +207,8 @@ class FencedSteps<Payload> {
   }
 
   private async work(sql: Sql, work: BranchWork<Payload>, state: 'applied' | 'tried'): Promise<ApplyResult> {
-    const { payload, gid, branch } = work;
     const step = state === 'tried' ? this.tcc.try : this.steps.apply;
-    const [, result] = await Promise.all([
-      sql.run(saveWork, []),
-      Promise.try(step, sql, payload, { gid, branch }),
-    ]);
+    const [, result] = await Promise.all([sql.run(saveWork, []), runStep(step, sql, work.payload, work)]);
     if (result instanceof Refusal) {
       await sql.run(dropWork, []);
       return { result: 'refused', code: result.code };
@@ -225,17 +221,34 @@ class FencedSteps<Payload> {
     await this.decide(step, sql, await this.rows.remove(sql, key), key);
   }
 
-  private async decide(
-    step: Step<Payload>,
-    sql: Sql,
-    payload: Payload,
-    { gid, branch }: BranchKey,
-  ): Promise<void> {
-    const result = await step(sql, payload, { gid, branch });
+  private async decide(step: Step<Payload>, sql: Sql, payload: Payload, key: BranchKey): Promise<void> {
+    const result = await runStep(step, sql, payload, key);
     if (result instanceof Refusal)
       throw new Error(
         `${this.steps.action.name} refused a decision with ${result.code}: only apply and try may refuse`,
       );
+  }
+}
+
+/**
+ * A step can end while its code still runs, as after a rejection within `Promise.all`. A later statement would be committed
+ * after the rollback of a refusal, or become a part of the next step, so it is rejected.
+ */
+async function runStep<Payload>(
+  step: Step<Payload>,
+  sql: Sql,
+  payload: Payload,
+  { gid, branch }: BranchKey,
+): Promise<unknown> {
+  let hasEnded = false;
+  const run: Sql['run'] = (statement, values) =>
+    hasEnded
+      ? Promise.reject(new Error('The step has ended, so it accepts no statement'))
+      : sql.run(statement, values);
+  try {
+    return await step({ run }, payload, { gid, branch });
+  } finally {
+    hasEnded = true;
   }
 }
 

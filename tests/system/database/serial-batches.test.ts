@@ -36,6 +36,12 @@ async function newParticipant({ stepMs = 0, runsAlone = false, onDivided = () =>
     const run = (text, values = []) => sql.run({ name: '', text }, values);
     await run('INSERT INTO account.notes VALUES ($1, $2)', [gid, kind]);
     if (kind === 'refuse') return refuse('no');
+    if (kind === 'abandon') {
+      const chain = run('SELECT 1').then(() =>
+        run('INSERT INTO account.notes VALUES ($1, $2)', [gid, 'late']),
+      );
+      return Promise.all([chain, Promise.reject(new Error('bad'))]).catch(() => refuse('abandoned'));
+    }
     if (kind === 'throw') throw new Problem('conflict');
     if (kind === 'catch') return run('SELECT 1 / 0').catch(() => refuse('caught'));
     if (kind === 'swallow') return run('SELECT 1 / 0').catch(() => undefined);
@@ -81,6 +87,18 @@ it('runs quick steps in one transaction, and rolls back only the steps that refu
   expect(await send(kinds, 'cancel', first.gids)).toMatchObject({
     answers: kinds.map(() => 'done'),
     notes: [],
+  });
+});
+
+it.each([
+  [{}, 'apply'],
+  [{}, 'try'],
+  [{ runsAlone: true }, 'apply'],
+])('commits no statement that a step sends after its refusal, with %j in %s', async (options, phase) => {
+  const send = await newParticipant(options);
+  expect(await send(['work', 'abandon', 'work'], phase)).toMatchObject({
+    answers: ['done', 'abandoned', 'done'],
+    notes: ['work', 'work'],
   });
 });
 

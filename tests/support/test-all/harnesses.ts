@@ -35,7 +35,7 @@ const runsOfSeed = (seed: number): string =>
 
 const seedOption: Harness['withSeed'] = (seed) => ({ args: ['--seed', `${seed}`] });
 
-/** For a long list of similar cases. The minutes of `unit` are those of one share. */
+/** For a long list of similar cases. The minutes of `unit` are the minutes of one share. */
 function inShares(unit: Unit, code: readonly string[], shares: readonly string[][]): Harness {
   return { ...unit, code, shares, withSeed: (seed) => ({ args: shares[seed % shares.length] }) };
 }

@@ -39,7 +39,7 @@ FROM ${TRISTATE_MIRROR}node:26-trixie-slim
 LABEL org.opencontainers.image.title="tristate" \
       org.opencontainers.image.description="A shop that shows what every remote call can end in: success, failure, timeout" \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.version="0.10.0" \
+      org.opencontainers.image.version="0.11.0" \
       org.opencontainers.image.base.name="node:26-trixie-slim"
 ENV NODE_ENV=production
 # Half of these threads may look up names. Each dead container can occupy one for seconds.

@@ -24,7 +24,7 @@ x-hardened: &hardened
 
 x-tristate: &tristate
   <<: *hardened
-  image: tristate:${TRISTATE_VERSION:-0.10.0}
+  image: tristate:${TRISTATE_VERSION:-0.11.0}
   # `secrets` builds the image for all services.
   pull_policy: never
   tmpfs: ['/tmp:size=64m']

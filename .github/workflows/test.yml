@@ -51,8 +51,8 @@ jobs:
           kubectl_version: v1.37.0
           cluster_name: tristate
           config: deploy/kind/two-workers.yaml
-      - run: docker build --tag tristate:0.10.0 .
-      - run: kind load docker-image tristate:0.10.0 --name tristate
+      - run: docker build --tag tristate:0.11.0 .
+      - run: kind load docker-image tristate:0.11.0 --name tristate
       - run: >-
           npm run test:cluster -- --context kind-tristate --disposable
           "^the developer's tutorial" '^persistence: emptied servers'

@@ -2,8 +2,8 @@ apiVersion: v2
 name: tristate
 description: A shop that shows what every remote call can end in, success, failure, timeout.
 type: application
-version: 0.10.0
-appVersion: 0.10.0
+version: 0.11.0
+appVersion: 0.11.0
 kubeVersion: '>=1.30.0-0'
 keywords: [distributed-systems, microservices, two-phase-commit, saga, failover, demo]
 # The icon of the web console, so that the package needs no other site.
@@ -13,7 +13,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/images: |
     - name: tristate
-      image: tristate:0.10.0
+      image: tristate:0.11.0
       platforms: [linux/amd64, linux/arm64]
     - name: postgres
       image: postgres:18
@@ -23,12 +23,12 @@ annotations:
       image: nginx:1.30
   artifacthub.io/changes: |
     - kind: added
-      description: The commands tristate backup and tristate restore replace backup.sh.
+      description: An added service can get data of its own from an order.
     - kind: changed
-      description: A change of the stage carries the data along, and is refused where it cannot.
+      description: A database whose data has moved to a later stage refuses connections.
     - kind: changed
-      description: An upgrade that would replace the only pod with the data is refused.
+      description: Under Argo CD, a change of the databases needs evolve.fromStage.
     - kind: changed
-      description: The image is built on Node 26.
+      description: The image is built on Debian 13, and nginx must be 1.27.4 or newer.
     - kind: security
-      description: A Secret of your own needs a password for Redis, and failed log-ins are limited.
+      description: An external database gets TLS if it offers TLS, and log-ins are rate-limited.

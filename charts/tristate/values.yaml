@@ -264,7 +264,7 @@ machines:
 
 image:
   repository: tristate
-  # Empty: the appVersion of the chart. A digest fixes the content: 0.10.0@sha256:…
+  # Empty: the appVersion of the chart. A digest fixes the content: 0.11.0@sha256:…
   tag: ''
   pullPolicy: IfNotPresent
   # Tags of single programs, such as {account: tree-1a2b}, which `npm run deploy` sets so that unchanged programs keep

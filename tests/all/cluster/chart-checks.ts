@@ -174,7 +174,7 @@ export class ChartChecks {
     ];
     const addresses = ['shop-tristate:8080', ...inside.map((address) => `shop-tristate-${address}`)];
     const visitor = (...args: string[]): Promise<string> => run('kubectl', '--namespace', 'default', ...args);
-    const pod = ['visitor', '--restart', 'Never', '--image', 'tristate:0.10.0'];
+    const pod = ['visitor', '--restart', 'Never', '--image', 'tristate:0.11.0'];
     await visitor('run', ...pod, '--command', '--', 'node', '--eval', script, ...addresses);
     try {
       await visitor('wait', 'pod/visitor', '--for', 'jsonpath={.status.phase}=Succeeded', '--timeout', '2m');

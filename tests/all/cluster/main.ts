@@ -28,7 +28,7 @@ import { createNamespace, removeNamespace } from './release.js';
 import { followTutorial } from './tutorial-check.js';
 import { checkUnkindDeploy } from './unkind-deploy-check.js';
 
-const image = 'tristate:0.10.0';
+const image = 'tristate:0.11.0';
 
 interface Options {
   readonly context?: string;

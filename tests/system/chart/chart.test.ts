@@ -251,7 +251,7 @@ describe('the chart', () => {
 
   it('accepts an image with a digest', () => {
     const digest = `sha256:${'0'.repeat(64)}`;
-    expect(render(undefined, `image.tag="0.10.0@${digest}"`)).toContain(`image: tristate:0.10.0@${digest}`);
+    expect(render(undefined, `image.tag="0.11.0@${digest}"`)).toContain(`image: tristate:0.11.0@${digest}`);
   });
 
   it('rejects shards of orders in a shared database', () => {

@@ -12,7 +12,7 @@ import { findHelm, root } from '../tools.js';
 
 jest.setTimeout(120_000);
 
-const image = `example.org/tristate:0.10.0@sha256:${'a'.repeat(64)}`;
+const image = `example.org/tristate:0.11.0@sha256:${'a'.repeat(64)}`;
 
 /** Runs the release in a folder whose commit has passed these units. */
 function release(passed: readonly Unit[], ...args: string[]) {
@@ -55,8 +55,8 @@ it('a release is a signed package whose image is fixed by its digest', () => {
       output: expect.stringMatching(/✓ verify/),
     });
     const target = path.join(root, 'dist/release');
-    expect(readdirSync(target).sort()).toEqual(['tristate-0.10.0.tgz', 'tristate-0.10.0.tgz.prov']);
-    const file = path.join(target, 'tristate-0.10.0.tgz');
+    expect(readdirSync(target).sort()).toEqual(['tristate-0.11.0.tgz', 'tristate-0.11.0.tgz.prov']);
+    const file = path.join(target, 'tristate-0.11.0.tgz');
     const helm = findHelm() ?? 'helm';
     expect(execFileSync(helm, ['template', 'shop', file, kubeVersionOption], { encoding: 'utf8' })).toContain(
       `image: ${image}`,

@@ -54,6 +54,9 @@ export class DbosShop {
         ),
       ),
     });
+    // An order without a response may still be confirmed, so the tables could not be checked.
+    if (Object.keys(result.statuses).some((status) => status !== '201'))
+      throw new Failure(`Orders of DBOS failed. Responses by status: ${JSON.stringify(result.statuses)}`);
     this.confirmed += result.statuses['201'] ?? 0;
     await this.checkBooks();
     return result;

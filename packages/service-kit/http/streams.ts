@@ -21,7 +21,8 @@ export const isAnswered = (response: ServerResponse): boolean =>
 export function followEnd(response: ServerResponse): void {
   response.on('close', () => response.emit(endEvent));
   response.on('prefinish', () => {
-    if (response.writableFinished || response.destroyed) return;
+    // The kernel takes most responses at once. `writableFinished` is false even then, until the next tick.
+    if (response.writableLength === 0 || response.destroyed) return;
     streams.add(response);
     response.setTimeout(maxUnreadMs).emit(endEvent);
   });

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import Fastify from 'fastify';
@@ -61,6 +62,15 @@ it('gives a stalled body no place, closes the gate without it, and holds it ther
   expect(traffic.inFlight).toBe(0);
   await gate.change({ state: 'open' });
   await until('the start of the order', () => answers.length === 1);
+});
+
+it('sets no timer for a slow reader on a response that the kernel takes at once', async () => {
+  const { answers, admission, traffic } = await send(read);
+  await until('the read', () => answers.length === 1);
+  const setTimer = jest.spyOn(ServerResponse.prototype, 'setTimeout');
+  answers[0]();
+  await until('the end of the read', () => admission.inFlight === 0);
+  expect([setTimer.mock.calls.length, traffic.inFlight, traffic.abandoned]).toEqual([0, 0, 0]);
 });
 
 it('frees the place of a response that its client does not read, and closes the gate without it', async () => {

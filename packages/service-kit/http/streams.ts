@@ -52,13 +52,19 @@ export function followStreams(): Streams {
     keepOpen(response);
     response.once('close', () => eventStreams.delete(response));
   };
-  // Node has no event for the head, but sends each head through this method.
+  // Node has no event for the head, but sends each head through `writeHead`. With rest parameters, which an implicit
+  // constructor has too, this class would cost a cached read a twentieth of its CPU time.
   class Response<Request extends IncomingMessage> extends ServerResponse<Request> {
-    override writeHead(...args: unknown[]): this {
+    constructor(request: Request, options?: object) {
+      // @ts-expect-error Node's types lack the options, which its server passes.
+      super(request, options);
+    }
+
+    override writeHead(status: number, reasonOrHeaders?: unknown, headers?: unknown): this {
       // Fastify passes the length with each complete body, so most responses cost nothing here.
-      if ((args[1] as OutgoingHttpHeaders | undefined)?.['content-length'] === undefined)
-        setImmediate(begin, this, args);
-      return super.writeHead(...(args as [number]));
+      if ((reasonOrHeaders as OutgoingHttpHeaders | undefined)?.['content-length'] === undefined)
+        setImmediate(begin, this, [reasonOrHeaders, headers]);
+      return super.writeHead(status, reasonOrHeaders as string, headers as OutgoingHttpHeaders);
     }
   }
   const endAll = (done: () => void): void => {

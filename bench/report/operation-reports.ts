@@ -29,13 +29,6 @@ export function evolveTable({ requestsPerSecond, cases }: EvolveBenchResult): Ta
   });
 }
 
-/** A published figure is the median of at least three runs. */
-export function repeatedEvolveTable(result: EvolveBenchResult): Table {
-  const isRepeated = (one: EvolveCase): boolean =>
-    result.cases.filter((run) => keyOf(run) === keyOf(one)).length >= 3;
-  return evolveTable({ ...result, cases: result.cases.filter(isRepeated) });
-}
-
 export function verifyTable({ stage, orders, days, cases }: VerifyBenchResult): Table {
   const method = `Time and memory of the check behind \`tristate verify\`. Stage ${stage}, with ${whole(orders)} orders over ${days} days.`;
   return tableOf(method, cases, {
@@ -59,14 +52,14 @@ function secondsTable(method: string, { rounds }: Comparison<number>): Table {
   });
 }
 
-export const firstStartMethod =
+const firstStartMethod =
   'From `npm start` in a new clone until the shop is ready, on a machine without nginx, Redis, PostgreSQL 18 and download caches.';
 
 export function firstStartTable(result: Comparison<number>): Table {
   return secondsTable(`${firstStartMethod} The versions alternate`, result);
 }
 
-export function describeReload(stage: number): string {
+function describeReload(stage: number): string {
   return `From the save of a controller under \`npm run dev\` at stage ${stage} until all instances of account serve the new route.`;
 }
 

@@ -8,16 +8,13 @@ import { scaleOutTable } from '../scaling/scale-out-bench.js';
 import { cacheTable } from './cache-report.js';
 import { commitTable } from './commit-report.js';
 import { failoverTable, loadTesterTable, storeTable } from './component-reports.js';
-import { currentFirstStartTable, currentReloadTable } from './current-version-reports.js';
 import { dbosTable } from './dbos-report.js';
 import type { Machine } from './machine.js';
-import { repeatedEvolveTable } from './operation-reports.js';
 import { orderTable } from './order-report.js';
 import { readTable } from './reads-report.js';
 import { adoptNewResults, readRecords, readResult } from './results-folder.js';
 import { originOf, type Section, type Table } from './section.js';
 import { comparisonsFile, renderComparisons, stepSection } from './step-report.js';
-import { transportTable } from './transport-report.js';
 
 export const resultsPage = join(repositoryRoot, 'docs/reference/results.md');
 
@@ -38,20 +35,16 @@ export function addDocs(program: Command): void {
 export function readSections(): Section[] {
   return [
     stepSection(),
-    benchSection('Evolve', 'evolve', repeatedEvolveTable),
     benchSection('Orders', 'order', orderTable),
     benchSection('Orders with an added service', 'added-service', addedServiceTable),
     benchSection('Cached reads', 'reads', readTable),
     benchSection('Cache beside cache-manager', 'cache', cacheTable),
     benchSection('Saga beside DBOS', 'dbos', dbosTable),
     benchSection('Commit protocols', 'commit', commitTable),
-    benchSection('Transports', 'transport', transportTable),
     benchSection('Four instances beside one', 'scale-out', scaleOutTable),
     benchSection('Database failover with Patroni', 'failover', failoverTable),
     benchSection('Store beside etcd', 'store', storeTable),
     benchSection('Load tester', 'load', loadTesterTable),
-    benchSection('First start', 'first-start', currentFirstStartTable),
-    benchSection('From a save to the running shop', 'reload', currentReloadTable),
     ...readRecords(),
   ].map(omitCompetingColumns);
 }
@@ -60,7 +53,6 @@ export function readSections(): Section[] {
 const competingColumns: Readonly<Record<string, readonly string[]>> = {
   Steps: ['lone request, ms'],
   'Four instances beside one': ['lone order, ms'],
-  Transports: ['orders/s', 'p50 ms'],
   Overload: ['order throughput, per second'],
 };
 

@@ -29,7 +29,7 @@ export function transportReport(result: TransportBenchResult): Report {
   ];
 }
 
-export function transportTable(result: TransportBenchResult): Table {
+function transportTable(result: TransportBenchResult): Table {
   const { orders } = result;
   const grpcOf = ({ stage }: TransportFigures): TransportFigures | undefined =>
     orders.find((one) => one.stage === stage && one.transport === 'grpc');

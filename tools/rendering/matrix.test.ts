@@ -79,6 +79,7 @@ it('takes the throughput, and its version, from the comparisons that add machine
   const rows = withThroughput([{ version: '0.10.0' }], comparisons);
   expect(show(rows[0])).toEqual(['bad', 'cured, 2.0×', 'cured, 2.8×']);
   expect(versionsOf(rows)).toBe('0.9.0, 0.10.0');
+  expect(versionsOf(rows.toReversed())).toBe('0.9.0, 0.10.0');
   expect(withThroughput([], [])).toEqual([]);
 });
 

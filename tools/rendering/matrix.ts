@@ -83,7 +83,9 @@ export const stagesOf = (rows: readonly ShownRow[]): number[] =>
 
 /** The releases that the rows were measured with, such as `0.9.0, 0.10.0`. */
 export const versionsOf = (rows: readonly ShownRow[]): string =>
-  [...new Set(rows.map(({ version }) => version))].join(', ');
+  [...new Set(rows.map(({ version }) => version))]
+    .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
+    .join(', ');
 
 const ranks: Partial<Record<MatrixCell['rating'], number>> = { bad: 0, partly: 1, good: 2 };
 

@@ -189,6 +189,23 @@ test('a double charge shows the key and the answer of each attempt', async () =>
   expect(told.books[1].en).toContain(`Order ${second} (key load-a-1.2) is CONFIRMED`);
 });
 
+test('a double charge during a fault is preferred to a later double charge in its backlog', async () => {
+  const earlier = [{ reason: '202', isUnknown: true, tookMs: 30, retriedAtMs: 150 }];
+  const told = await choose(
+    '{ figure: double-charges, max: 0 }',
+    { 'double-charges': 2 },
+    {
+      requests: [request(1, { earlier, doneMs: 190 }), request(8, { earlier, doneMs: 900 })],
+      retry: { key: 'new' },
+      chargedKeys: ['load-a-1', 'load-a-1.2', 'load-a-8', 'load-a-8.2'],
+    },
+  );
+  expect(told.story.flatMap(({ idempotencyKey }) => idempotencyKey ?? [])).toEqual([
+    'load-a-1',
+    'load-a-1.2',
+  ]);
+});
+
 test.each([
   ['{ figure: p50, max: 1ms }', { p50: 40 }, 'This request took 40 ms'],
   ['{ figure: success-rate, min: 99% }', { 'success-rate': 66 }, 'This request did not succeed'],

@@ -128,10 +128,14 @@ export async function findDamage(scene: Scene, kind: CaseKind): Promise<Example 
       const numbers = new Set(
         [...listCharges(seen, requests).chargedAgain].map((key) => requestOfKey(key).number),
       );
+      const chargedTwice = requests.filter(({ number }) => numbers.has(number));
+      // A purchase that timed out in the backlog after a fault would not show that fault.
+      const duringStep = chargedTwice.filter(({ dueMs, doneMs }) =>
+        seen.marks?.some(({ acted, fromMs, toMs }) => acted && fromMs <= doneMs && dueMs <= toMs),
+      );
       // Of the purchases with the fewest attempts, the processes remember the last best.
-      const [request] = requests
-        .filter(({ number }) => numbers.has(number))
-        .reverse()
+      const [request] = (duringStep.length > 0 ? duringStep : chargedTwice)
+        .toReversed()
         .sort((one, other) => attemptsOf(one) - attemptsOf(other));
       return request && { kind, request };
     }

@@ -1,3 +1,10 @@
+/** A failed clean-up hides the error before it, which is usually the cause. */
+function messageOf(error: Error): string {
+  return error instanceof SuppressedError
+    ? `${messageOf(error.suppressed)}\nThe clean-up failed too: ${messageOf(error.error)}`
+    : error.message;
+}
+
 /** Prints a line with the duration of each step. */
 export class Steps {
   /** Its logs are printed after a failure. */
@@ -25,7 +32,7 @@ export class Steps {
     // The error of `execFile` quotes only standard error, but a drill reports its failure on standard output.
     const output = 'stdout' in error && typeof error.stdout === 'string' ? error.stdout : '';
     // The next step changes the containers and their logs.
-    process.stdout.write(`${error.message}\n${output}${(await this.containers?.logs()) ?? ''}`);
+    process.stdout.write(`${messageOf(error)}\n${output}${(await this.containers?.logs()) ?? ''}`);
   }
 
   get hasFailed(): boolean {

@@ -20,7 +20,10 @@ export class NewUser {
 
   constructor() {
     for (const folder of [this.folder, path.join(this.prefix, 'lib')]) mkdirSync(folder, { recursive: true });
-    const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|XDG_)/i.test(name));
+    // A module refuses a `TRISTATE_` variable that only the tests know.
+    const inherited = Object.entries(process.env).filter(
+      ([name]) => !/^(npm_|XDG_|TRISTATE_(?!.*PORTS$))/i.test(name),
+    );
     // Tools of the checkout must not stand in for any that the package lacks.
     const programs = (process.env['PATH'] ?? '').split(':').filter((one) => !one.includes('node_modules'));
     const postgres = listUsablePostgres(this.account).map(({ folder }) => path.join(folder, 'bin'));

@@ -50,9 +50,10 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   const app = newConsoleServer({ sessions, logger, publicUrl: config.publicUrl });
   app.get('/healthz', { config: { access: 'open' } }, () => ({ status: 'alive' }));
   serveSessions(app, sessions);
-  serveLive(app, hub);
   const plans = readStagePlans();
   const commandLine = new CommandLine(config);
+  const experiments = new ExperimentFiles(commandLine, config.runsFolder);
+  serveLive(app, hub, () => experiments.preload());
   const kinds = new RunKinds(commandLine, shop);
   const pauses = new OrderedPauses();
   const launcherClient = (): LauncherClient | undefined =>
@@ -88,7 +89,7 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   });
   const runs = new Runs({ folder: config.runsFolder, commandLine, kinds, hub, shop, launcher, logger });
   serveRuns(app, runs, kinds);
-  serveExperiments(app, new ExperimentFiles(commandLine, config.runsFolder), runs);
+  serveExperiments(app, experiments, runs);
   const controls = serveBalancing(app, { shop, hub, observer, runs, launcher: launcherClient, logger });
   serveRecording(app);
   const growth: Growth = new Growth({

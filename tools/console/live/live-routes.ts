@@ -12,9 +12,10 @@ const headers = {
   'X-Accel-Buffering': 'no',
 };
 
-export function serveLive(app: FastifyInstance, hub: LiveHub): void {
+export function serveLive(app: FastifyInstance, hub: LiveHub, onViewer: () => void): void {
   app.get('/api/live', { config: { access: 'visitor' } }, (request, reply) => {
     streamEvents(request, reply, (send) => hub.subscribe(send));
+    onViewer();
   });
 }
 

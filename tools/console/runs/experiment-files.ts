@@ -29,6 +29,11 @@ export class ExperimentFiles {
     return this.shipped;
   }
 
+  /** The reading takes a second, which can pass before a visitor opens the screen. That screen reports a failure. */
+  preload(): void {
+    if (this.commandLine.isInstalled) this.list().catch(() => undefined);
+  }
+
   async check(file: ExperimentFile): Promise<ExperimentCheck> {
     mkdirSync(this.folder, { recursive: true });
     const cwd = mkdtempSync(join(this.folder, 'check-'));

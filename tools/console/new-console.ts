@@ -92,11 +92,8 @@ export function newConsole(config: ConsoleConfig, logger: Logger, parent: Parent
   serveExperiments(app, experiments, runs);
   const controls = serveBalancing(app, { shop, hub, observer, runs, launcher: launcherClient, logger });
   serveRecording(app);
-  const growth: Growth = new Growth({
-    launcher: launcherClient,
-    hub,
-    onSwitch: () => void observer.readTopology(),
-  });
+  const onSwitch = (): void => void observer.readTopology();
+  const growth: Growth = new Growth({ launcher: launcherClient, hub, onSwitch });
   serveStages(app, { plans, shop, launcher, runs, growth, controls });
   const servers = (): readonly PlannedNode[] => observer.plannedServers;
   const actions: ProcessActions = new ProcessActions({ shop, pauses, servers, launcher, adminToken });

@@ -7,7 +7,7 @@ function digits(value: number): string {
   return value.toLocaleString('en', options);
 }
 
-/** The number of a figure, and its unit. Times take the unit that suits `scale`. */
+/** The number of a figure, and its unit. Times and memory take the unit that suits `scale`. */
 function partsOf(value: number, unit: FigureUnit, scale = value): [number: string, unit: string] {
   switch (unit) {
     case 'ms':
@@ -16,7 +16,7 @@ function partsOf(value: number, unit: FigureUnit, scale = value): [number: strin
       // A share below 100 % never reads as all.
       return [digits(value < 100 ? Math.min(value, 99.9) : value), ' %'];
     case 'mb':
-      return [digits(value), ' MB'];
+      return scale >= 1_000 ? [digits(value / 1_000), ' GB'] : [digits(value), ' MB'];
     case 'per-second':
       return [digits(value), '/s'];
     case 'factor':

@@ -54,11 +54,11 @@ it('gives the first, the highest and the last price, and draws all of them', () 
     [
       ['price', 110],
       ['price', 468],
-      ['price', 937],
+      ['price', 1_072],
     ],
     'mb',
   );
-  expect(show(row)).toEqual(['price, 100 MB', 'price', 'price, 900 MB']);
+  expect(show(row)).toEqual(['price, 100 MB', 'price', 'price, 1 GB']);
   expect(
     show(
       rowOf(

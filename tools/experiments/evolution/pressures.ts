@@ -99,7 +99,7 @@ export const gainRows: readonly RowDefinition[] = [
   {
     id: 'database-locked',
     pressure: "Accounts' database locked",
-    measure: 'product pages that fail',
+    measure: 'product reads that fail',
     run: 'database-locked',
     figure: 0,
     limits: failedPercent,

@@ -63,7 +63,7 @@ const chinese: Readonly<Record<string, RowTexts>> = {
   'database-hangs': { pressure: '数据库卡住 10 秒', measure: '无法下单时长' },
   searches: { pressure: '搜索', measure: '每次搜索读取的行数' },
   'hot-products': { pressure: '热门商品和不存在的商品', measure: '每次读取的 SQL 语句数' },
-  'database-locked': { pressure: '账户数据库被锁住', measure: '失败的商品页' },
+  'database-locked': { pressure: '账户数据库被锁住', measure: '失败的商品读取' },
   'orders-down': { pressure: '订单服务宕机', measure: '失败的商品读取' },
   'crash-in-order': { pressure: '订单中途崩溃', measure: '半完成的订单' },
   'stale-reads': {

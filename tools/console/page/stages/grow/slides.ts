@@ -41,7 +41,7 @@ gain | {gain cache} | the reads of a popular product. | {gain cache}
 price | | Another copy that can be stale.
 
 Split the database
-pain | {database-locked 7} fail | Locking the accounts stops the product pages. | locked
+pain | {database-locked 7} fail | Locking the accounts stops product reads. | locked
 gain | {database-locked 8} fail | Products have their own database. | {database-locked 8} fail
 price | {loss shared-cluster} | the orders ({gain own-clusters} with four servers), and some can stay half done.
 

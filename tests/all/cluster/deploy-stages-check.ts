@@ -1,8 +1,9 @@
-// Changes of the stage with no option set. The releases without volumes begin with the chart of 0.9.0.
+// Changes of the stage with no option set. A release without volumes begins with an earlier chart.
 import assert from 'node:assert/strict';
 import type { TestCustomer } from '../../support/customer/test-customer.js';
 import { keptPodsSince } from '../../system/chart/released-chart.js';
 import { root } from '../../system/chart/tools.js';
+import { lastRelease } from '../../system/releases/read-surface.js';
 import type { Target } from './check.js';
 import { run } from './commands.js';
 import { DeployedShop, shop } from './deployed-shop.js';
@@ -11,7 +12,7 @@ import { findUrl } from './release.js';
 
 export function checkDeployStages(target: Target): Promise<string> {
   return DeployedShop.use(target, async (deployed) => {
-    await installReleased(deployed, 1);
+    await installReleased(deployed, keptPodsSince, 1);
     const replaced = await deployed.replacedBy(async () =>
       assert.match(
         await deployed.deploy(),
@@ -23,7 +24,7 @@ export function checkDeployStages(target: Target): Promise<string> {
       await requireRefusal(deployed, stage, /would replace the pod .*move-to-volumes/);
     process.stdout.write('  the only server has kept its pod\n');
 
-    await installReleased(deployed, 7);
+    await installReleased(deployed, lastRelease, 7);
     const figures = [await carry(deployed, await openCustomer(await findUrl(shop)), 7, 8)];
 
     await deployed.deploy('--delete-data --stage 1');
@@ -34,10 +35,10 @@ export function checkDeployStages(target: Target): Promise<string> {
   });
 }
 
-async function installReleased(deployed: DeployedShop, stage: number): Promise<void> {
+async function installReleased(deployed: DeployedShop, commit: string, stage: number): Promise<void> {
   const useChart = (pack: string): Promise<string> =>
     deployed.run(`rm -rf charts/tristate && (cd '${root}' && ${pack} charts/tristate) | tar -x`);
-  await useChart(`git archive ${keptPodsSince}`);
+  await useChart(`git archive ${commit}`);
   await deployed.deploy(`--delete-data --stage ${stage} --set persistence.enabled=false`);
   await useChart('tar -c');
 }

@@ -104,7 +104,9 @@ export function returnFromWrongBackup(): Promise<string> {
     assert.ok(
       sets.length === 1 && sets[0]!.orders >= confirmed.filter(({ kind }) => kind === 'order').length,
     );
-    assert.match(await tristate('status').catch(String), /1 set of former data takes \d+ MiB/);
+    // The exit code of `status` is 1 while a process is not ready.
+    const report = await tristate('status').catch(({ stdout }: { stdout: string }) => stdout);
+    assert.match(report, /1 set of former data takes \d+ MiB/);
 
     await damageStore();
     const output = await run(process.execPath, 'bootstrap/tristate.mjs', ...wayBack.split(' '), '--yes');

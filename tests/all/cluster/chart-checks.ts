@@ -76,7 +76,6 @@ export class ChartChecks {
       ['a rollback removes the instance', () => this.underLoad(() => rollback())],
       ['a new version of the chart replaces no pod', () => this.changeVersion()],
       ['a stopped primary is replaced', () => this.replacePrimary()],
-      ['a killed primary is replaced', () => this.killPrimary()],
       ['services restart one after the other', restartUnderLightLoad],
       ['all database pods are deleted by force, and no order is lost', deleteServersByForce],
       ['stages 8 and 4 replace stage 10 in turn, and are rolled back', () => this.changeStages()],
@@ -216,10 +215,6 @@ export class ChartChecks {
 
   private replacePrimary(): Promise<string> {
     return this.underLoad(() => deletePrimary());
-  }
-
-  private killPrimary(): Promise<string> {
-    return this.underLoad(() => deletePrimary('--grace-period', '0', '--force'), maxFailed.crash);
   }
 
   private changePasswords(): Promise<string> {

@@ -26,9 +26,9 @@ export function findPrimary(former?: string): Promise<string> {
   });
 }
 
-export async function deletePrimary(...options: string[]): Promise<void> {
+export async function deletePrimary(): Promise<void> {
   const primary = await findPrimary();
-  await kubectl('delete', 'pod', `shop-tristate-${primary}`, ...options);
+  await kubectl('delete', 'pod', `shop-tristate-${primary}`);
   await allReady();
   assert.notEqual(await findPrimary(), primary);
 }

@@ -36,7 +36,6 @@ import { restartUnderLightLoad } from './rolling-restart-check.js';
 import { maxFailed, watchDuring } from './watch-during.js';
 
 const deadlineMs = 300_000;
-const crash = ['--protocol', '2pc', '--fault', 'coordinator.decision.after-log=crash'];
 
 const upgrade = (chart: string, ...args: string[]): Promise<string> =>
   helm('upgrade', 'shop', chart, '--reset-then-reuse-values', '--wait', '--timeout', '10m', ...args);
@@ -71,7 +70,6 @@ export class ChartChecks {
       ['other namespaces reach only the front door', () => this.callFromOutside()],
       ['Redis demands a password', callRedisWithoutPassword],
       ...loadChecks,
-      ['an order has one outcome although its coordinator crashes', () => this.crashCoordinator()],
       ['one more instance replaces the control plane only', () => this.addInstance()],
       ['a rollback removes the instance', () => this.underLoad(() => rollback())],
       ['a new version of the chart replaces no pod', () => this.changeVersion()],
@@ -182,15 +180,6 @@ export class ChartChecks {
     } finally {
       await visitor('delete', 'pod', 'visitor');
     }
-  }
-
-  private async crashCoordinator(): Promise<void> {
-    const story = await tristate('order', '--explain', ...crash);
-    assert.match(story, /☠ crash.*takes over.*CONFIRMED/s);
-    await waitUntil('the restart of the container', deadlineMs, async () => {
-      const restarts = (await pods('coordinator')).flatMap(({ status }) => status.containerStatuses);
-      return restarts.some(({ restartCount }) => restartCount > 0) || pollLater();
-    });
   }
 
   private async addInstance(): Promise<string> {

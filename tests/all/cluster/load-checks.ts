@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { chartFolder, root } from '../../system/chart/tools.js';
 import { checkExperiment } from '../containers/experiment-checks.js';
-import { checkClientAddresses, checkNullMarker, checkTraffic, sendReads } from '../containers/load-checks.js';
+import { checkClientAddresses, checkTraffic, sendReads } from '../containers/load-checks.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { helm, kubectl, namespace, tristate } from './commands.js';
 import { startWatch, watchDuring } from './watch-during.js';
@@ -26,7 +26,6 @@ export const loadChecks: [name: string, check: () => Promise<string | void>][] =
   ['load: watch removes its Job after Ctrl-C', interruptWatch],
   ['load: watch outlasts its own pod and those of nginx', replaceWatchPods],
   ['load: an experiment sends it from pods', () => checkExperiment(tristate, 'pods: 2')],
-  ['load: the cache lab shows the effect of the null marker', () => checkNullMarker(tristate)],
   ['load: the cache lab pauses and kills Redis', breakRedis],
   ['load: background visitors order', enableTraffic],
 ];

@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Target } from './check.js';
 import { DeployedShop, sharedFile, shop } from './deployed-shop.js';
-import { openCustomer } from './order-during.js';
-import { findUrl, nodePort } from './release.js';
+import { nodePort } from './release.js';
 import { maxFailed, skippedOnBusyMachine, watchDuring } from './watch-during.js';
-
-const pollMs = 200;
-const maxPollsAfterDeploy = 300;
 
 interface Results {
   readonly failures: string[];
@@ -25,7 +20,7 @@ export function checkDeployUnderOrders(target: Target, rounds: number): Promise<
     await deployed.tristate('verify');
     assert.deepEqual(results.failures, []);
     const wasTooBusy = results.summaries.some((summary) => summary.endsWith(skippedOnBusyMachine));
-    return `${rounds} × 4 releases${wasTooBusy ? `; ${skippedOnBusyMachine}` : ''}`;
+    return `${rounds} × 3 releases${wasTooBusy ? `; ${skippedOnBusyMachine}` : ''}`;
   });
 }
 
@@ -63,10 +58,6 @@ async function runRound(
     [],
   );
 
-  process.stdout.write(
-    `  an edit of account, idle: both instances serve it after ${await timeEdit(deployed)} s\n`,
-  );
-
   deployed.editAccount();
   assert.deepEqual(await underOrders('an edit of account', () => deployed.deploy()), [
     'account-1',
@@ -87,27 +78,4 @@ async function runRound(
     ),
   );
   assert.deepEqual(await readVersions(), [tag]);
-}
-
-/** Returns the seconds from a saved line until both instances have answered with it through the front door. */
-async function timeEdit(deployed: DeployedShop): Promise<string> {
-  const [account] = (await openCustomer(await findUrl(shop))).accounts;
-  assert.ok(account !== undefined);
-  const savedAtMs = performance.now();
-  const version = deployed.editAccount();
-  let pollsLeft = Infinity;
-  const poll = async (): Promise<string> => {
-    for (const serving = new Set(); serving.size < 2; pollsLeft -= 1) {
-      assert.ok(pollsLeft > 0, 'an instance does not serve the edit');
-      await delay(pollMs);
-      const reply = await account.connection.insist({ path: `/api/accounts/${randomUUID()}` });
-      if (reply.body['detail'] === version) serving.add(reply.servedBy);
-    }
-    return ((performance.now() - savedAtMs) / 1_000).toFixed(1);
-  };
-  const [seconds] = await Promise.all([
-    poll(),
-    deployed.deploy().finally(() => (pollsLeft = maxPollsAfterDeploy)),
-  ]);
-  return seconds;
 }

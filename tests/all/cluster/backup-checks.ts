@@ -5,9 +5,9 @@ import type { TestCustomer } from '../../support/customer/test-customer.js';
 import { interruptCommand } from '../../support/interrupt-command.js';
 import { chartFolder } from '../../system/chart/tools.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { skippedOnForeignNodes, type Target } from './check.js';
+import type { Tool } from './check.js';
 import { kubectl, linesOf, pollLater, run, tristate } from './commands.js';
-import { DeployedShop, shop } from './deployed-shop.js';
+import { shop, type DeployedShop } from './deployed-shop.js';
 import { backUp, backupFile, moveCommand, restoreBackup, restoreCommand } from './guide-commands.js';
 import { deleteCluster } from './local-cluster.js';
 import { openCustomer } from './order-during.js';
@@ -43,23 +43,19 @@ async function backUpUnderOrders(
   };
 }
 
-export function restoreInNewCluster(target: Target): Promise<string> {
-  const { tool } = target;
-  if (tool === undefined) return Promise.resolve(skippedOnForeignNodes);
-  return withBackupFolder(() =>
-    DeployedShop.use(target, async (deployed) => {
-      await deployed.deploy();
-      let url = await findUrl(shop);
-      const customer = await openCustomer(() => url, { usesSession: false });
-      const requireOrders = await backUpUnderOrders(customer, shop);
-      await deleteCluster(tool);
-      await deployed.deploy();
-      url = await findUrl(shop);
-      assert.match(await restoreBackup(shop), /All invariants hold/);
-      assert.equal((await customer.order()).status, 'CONFIRMED');
-      return requireOrders();
-    }),
-  );
+/** Backs up a deployed shop, deletes its cluster, and restores the backup into a newly deployed shop. */
+export function restoreInNewCluster(deployed: DeployedShop, tool: Tool): Promise<string> {
+  return withBackupFolder(async () => {
+    let url = await findUrl(shop);
+    const customer = await openCustomer(() => url, { usesSession: false });
+    const requireOrders = await backUpUnderOrders(customer, shop);
+    await deleteCluster(tool);
+    await deployed.deploy();
+    url = await findUrl(shop);
+    assert.match(await restoreBackup(shop), /All invariants hold/);
+    assert.equal((await customer.order()).status, 'CONFIRMED');
+    return requireOrders();
+  });
 }
 
 /** The restore is killed while all servers wait, and then runs again, while another customer tries to buy. */

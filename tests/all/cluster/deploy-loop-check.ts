@@ -7,6 +7,7 @@ import { describeReply } from '../../support/customer/connection.js';
 import type { TestCustomer } from '../../support/customer/test-customer.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
 import { checkAddresses } from './address-check.js';
+import { restoreInNewCluster } from './backup-checks.js';
 import type { Target } from './check.js';
 import { accountFile, DeployedShop, sharedFile, shop } from './deployed-shop.js';
 import { openCustomer } from './order-during.js';
@@ -17,13 +18,17 @@ const sampleSize = 200;
 const deadlineMs = 300_000;
 const urlPattern = /http:\/\/localhost:\d+/;
 
-/** A developer's loop with `npm run deploy`. The responses of the account service show which code runs. */
+/**
+ * A developer's loop with `npm run deploy`. The responses of the account service show which code runs.
+ * At the end, the shop moves to a new cluster through a backup.
+ */
 export function checkDeployLoop(target: Target): Promise<string> {
   return DeployedShop.use(target, async (deployed) => {
     const output = await deployed.deploy('--set orders.retention=36h');
     assert.match(output, /CONFIRMED/);
     if (target.tool === 'kind') assert.match(output, /localhost:\d+\n$/);
-    return whileRunning(deployed, `bootstrap/cli.mjs --kube ${shop}/${shop} forward`, async (read) => {
+    const forward = `bootstrap/cli.mjs --kube ${shop}/${shop} forward`;
+    const figures = await whileRunning(deployed, forward, async (read) => {
       const urls = [output, await read(urlPattern)].flatMap((text) => urlPattern.exec(text)?.[0] ?? []);
       await checkAddresses(deployed, urls);
       const customer = await openCustomer(urls[0] ?? '');
@@ -42,6 +47,8 @@ export function checkDeployLoop(target: Target): Promise<string> {
       await deployed.tristate('verify');
       return `only the pods of account were replaced, and the shop stayed at ${urls.join(' and ')}`;
     });
+    if (target.tool === undefined) return `${figures}; the new cluster is skipped, because of --context`;
+    return `${figures}; ${await restoreInNewCluster(deployed, target.tool)}`;
   });
 }
 

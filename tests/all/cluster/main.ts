@@ -9,7 +9,6 @@ import { stopWhenOrphaned } from '../containers/engine.js';
 import { run } from '../containers/run.js';
 import { Steps } from '../containers/steps.js';
 import { runProgram } from '../../support/run-program.js';
-import { restoreInNewCluster } from './backup-checks.js';
 import { ChartChecks } from './chart-checks.js';
 import type { Check, Target, Tool } from './check.js';
 import { enter, findObstacle, isInEngine, withClosedEngine } from './closed-engine.js';
@@ -115,7 +114,7 @@ function selectChecks(
 ): Check[] {
   const asUser = { installation: false, createsCluster: true } as const;
   const loop: Check = [
-    'deploy loop: an edit arrives, also as a canary',
+    'deploy loop: an edit arrives, also as a canary, and the orders return in a new cluster',
     () => checkDeployLoop(target),
     asUser,
   ];
@@ -139,13 +138,8 @@ function selectChecks(
     () => followTutorial(target),
     asUser,
   ];
-  const newCluster: Check = [
-    'new cluster: the orders of a deleted cluster return',
-    () => restoreInNewCluster(target),
-    asUser,
-  ];
   const ofChart = new ChartChecks(target).all();
-  const ofKind = [...ofChart, underOrders, stages, unkind, newCluster, loop];
+  const ofKind = [...ofChart, underOrders, stages, unkind, loop];
   const all = [...(minikube ? [] : ofKind), tutorial];
   const matches = patterns.flatMap((pattern) => findMatches(all, pattern, command));
   const chosen = patterns.length === 0 ? [...all] : matches;

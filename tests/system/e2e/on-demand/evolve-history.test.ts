@@ -95,14 +95,11 @@ it('names what it waits for, obeys Ctrl-C, gives up by itself, and restores a li
   );
   await folder.sql('postgres', `ROLLBACK PREPARED 'x'`);
 
-  // The database failover would clone a replica whose replay is paused, and `evolve` could then go on.
-  const delayReplay = async (setting: string): Promise<void> => {
-    await folder.sql('postgres', `ALTER SYSTEM ${setting}`, 'postgres-2');
-    await folder.sql('postgres', 'SELECT pg_reload_conf()', 'postgres-2');
-  };
-  await delayReplay(`SET recovery_min_apply_delay = '1h'`);
+  // The database failover clones a replica whose replay is paused, and resets a delay that it has not set.
+  const lag = 'fault add replica-lag --ms 600000 --ttl 600 --process postgres-2';
+  expect(await folder.tristate(lag)).toEqual(succeeds('in postgres-2'));
   expect(await folder.tristate('evolve --to 8')).toEqual(fails('has waited for the replica postgres-2'));
-  await delayReplay('RESET recovery_min_apply_delay');
+  expect(await folder.tristate('fault clear')).toEqual(succeeds('Faults ended: 1.'));
   expect(await folder.leftOvers()).toEqual([]);
   expect(await folder.sql('postgres', 'SHOW max_slot_wal_keep_size')).toEqual([
     { max_slot_wal_keep_size: '2GB' },

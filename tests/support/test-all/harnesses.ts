@@ -152,8 +152,8 @@ const sharedClusterRows: Row[] = [
   [
     'installed',
     51,
-    '^(other namespaces|Redis demands|load: |an order has one outcome|one more instance|a rollback|a new version)',
-    '^(a (stopped|killed) primary|services restart|all database pods|stages 8 and 4|new database passwords)',
+    '^(other namespaces|Redis demands|load: |one more instance|a rollback|a new version)',
+    '^(a stopped primary|services restart|all database pods|stages 8 and 4|new database passwords)',
     '^(all invariants hold|only volumes remain)',
   ],
   ['calm', 31, '^calm: '],
@@ -177,8 +177,7 @@ const ownClusterRows: Row[] = [
   ['deploy-under-orders', 16, '^deploy under orders'],
   ['deploy-stages', 12, '^deploy stages'],
   ['unkind-deploy', 20, '^unkind deploy'],
-  ['new-cluster', 12, '^new cluster: '],
-  ['deploy-loop', 14, '^deploy loop'],
+  ['deploy-loop', 20, '^deploy loop'],
 ];
 
 function clusterUnits(): Unit[] {

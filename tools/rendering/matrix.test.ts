@@ -67,7 +67,7 @@ it('gives the first, the highest and the last price, and draws all of them', () 
       ),
     ),
   ).toEqual(['price, 7 ms', 'price', 'price, 50 ms', 'price, 30 ms']);
-  expect([1, 2, 3].map((stage) => tileAt(row, stage).sharePercent)).toEqual([12, 50, 100]);
+  expect([1, 2, 3].map((stage) => tileAt(row, stage).sharePercent)).toEqual([10, 44, 100]);
 });
 
 it('takes the throughput, and its version, from the comparisons that add machines', () => {

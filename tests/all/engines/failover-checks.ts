@@ -308,7 +308,7 @@ export class FailoverChecks {
       const { headers, body } = await this.readProduct(sku);
       if (headers.get('x-read-from') !== 'cache') return undefined;
       const { available } = productSchema.parse(body);
-      assert.notEqual(available, lostStock, JSON.stringify([...headers]));
+      assert.notEqual(available, lostStock, `x-degraded: ${headers.get('x-degraded')}`);
       return headers.has('x-degraded') ? undefined : available;
     });
   }

@@ -96,7 +96,6 @@ const suiteRows: Row[] = [
   ['tools', 2, '(bench|packages|services|tools|examples|npm-test|support)/'],
   ['chart', 1, 'chart/'],
   ['database', 1, 'database/'],
-  ['arm', 4, 'other-machines/on-demand/arm'],
   ['processes', 1, '(processes|other-machines)/'],
   ['planted-bugs', 10, '(simulation|mutations)/'],
   ['soak', 15, 'stage-10/on-demand/soak'],

@@ -34,7 +34,7 @@ jobs:
       fail-fast: false
       matrix: { runner: [ubuntu-24.04, ubuntu-24.04-arm] }
     runs-on: ${{ matrix.runner }}
-    # The gate's two checks on kind take 16 minutes on two fast cores. The nightly search runs the other checks.
+    # Installs the chart with the official images, and restores a backup. The gate and the search run the other checks.
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -53,6 +53,4 @@ jobs:
           config: deploy/kind/two-workers.yaml
       - run: docker build --tag tristate:0.11.0 .
       - run: kind load docker-image tristate:0.11.0 --name tristate
-      - run: >-
-          npm run test:cluster -- --context kind-tristate --disposable
-          "^the developer's tutorial" '^persistence: emptied servers'
+      - run: npm run test:cluster -- --context kind-tristate --disposable '^persistence: emptied servers'

@@ -71,7 +71,7 @@ export class ChartChecks {
       ['Redis demands a password', callRedisWithoutPassword],
       ...loadChecks,
       ['one more instance replaces the control plane only', () => this.addInstance()],
-      ['a rollback removes the instance', () => this.underLoad(() => rollback())],
+      ['a rollback removes the instance', () => this.removeInstance()],
       ['a new version of the chart replaces no pod', () => this.changeVersion()],
       ['a stopped primary is replaced', () => this.replacePrimary()],
       ['services restart one after the other', restartUnderLightLoad],
@@ -185,7 +185,16 @@ export class ChartChecks {
   private async addInstance(): Promise<string> {
     const before = await pods();
     const figures = await this.underLoad(() => upgrade(chartFolder, '--set', 'services.order.replicas=3'));
+    assert.equal((await pods('order')).length, 3);
     assert.deepEqual(await replaced(before), ['shop-tristate-control-plane-1']);
+    return figures;
+  }
+
+  private async removeInstance(): Promise<string> {
+    const figures = await this.underLoad(rollback);
+    await waitUntil('the end of the third instance', deadlineMs, async () => {
+      return (await pods('order')).length === 2 || pollLater();
+    });
     return figures;
   }
 

@@ -6,7 +6,7 @@ import { chartFolder, root } from '../../system/chart/tools.js';
 import { checkExperiment } from '../containers/experiment-checks.js';
 import { checkClientAddresses, checkTraffic, sendReads } from '../containers/load-checks.js';
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { helm, kubectl, namespace, tristate } from './commands.js';
+import { helm, kubectl, namespace, pollLater, tristate } from './commands.js';
 import { startWatch, watchDuring } from './watch-during.js';
 
 /** Shorter than the interrupted load, so that its own end does not pass the check. */
@@ -64,7 +64,7 @@ async function interrupt(signal: NodeJS.Signals): Promise<void> {
   }
   if (signal === 'SIGINT') assert.equal(await listLoadObjects(), '');
   await waitUntil('the removal of the Job', removalDeadlineMs, async () =>
-    (await listLoadObjects()) === '' ? true : undefined,
+    (await listLoadObjects()) === '' ? true : pollLater(),
   );
 }
 
@@ -105,7 +105,9 @@ async function breakRedis(): Promise<void> {
 async function enableTraffic(): Promise<string> {
   await helm('upgrade', 'shop', chartFolder, '--reuse-values', '--set', 'traffic.enabled=true', '--wait');
   try {
-    return await checkTraffic(() => kubectl('logs', 'deployment/shop-tristate-traffic'));
+    return await checkTraffic(() =>
+      pollLater().then(() => kubectl('logs', 'deployment/shop-tristate-traffic')),
+    );
   } finally {
     await helm('rollback', 'shop', '--wait');
   }

@@ -1,5 +1,5 @@
 import { waitUntil } from '../../system/e2e/wait-until.js';
-import { kubectl } from './commands.js';
+import { kubectl, pollLater } from './commands.js';
 import { allReady, pods } from './pods.js';
 
 const deadlineMs = 300_000;
@@ -13,14 +13,14 @@ export async function loseRecordWhileServersAreDown(): Promise<void> {
     kubectl('scale', 'statefulset/shop-tristate-database-failover', '--replicas', String(replicas));
   await scale(0);
   await waitUntil('the end of the database failover', deadlineMs, async () => {
-    return (await pods('database-failover')).length === 0 || undefined;
+    return (await pods('database-failover')).length === 0 || pollLater();
   });
   // A container that restarts keeps the volumes of its pod.
   for (const { metadata } of await pods('postgres'))
     await kubectl('exec', metadata.name, '--', 'bash', '-c', 'kill 1');
   await waitUntil('the restart of all database containers', deadlineMs, async () => {
     const containers = (await pods('postgres')).flatMap(({ status }) => status.containerStatuses);
-    return containers.every(({ restartCount, ready }) => restartCount > 0 && !ready) || undefined;
+    return containers.every(({ restartCount, ready }) => restartCount > 0 && !ready) || pollLater();
   });
   await scale(1);
   await allReady();

@@ -15,7 +15,7 @@ export const upgradeTestsOfGate = `${lastRelease}|${olderFormats}`;
 export const gate: readonly Unit[] = [
   newUnit('ci/lint', 1, 'lint'),
   newUnit('ci/quick', 2, 'test'),
-  // These suites skip the tests that belong to the search, or to other stages.
+  // These suites skip the tests that belong to the search, or that need a newer nginx.
   { ...newUnit('ci/system', 20, 'test-system'), allowsSkips: true },
   newUnit('package', 1, 'test-package'),
   newUnit('upgrade/last-release', 3, 'test', '-t', lastRelease, '--runTestsByPath', upgradeSuite),

@@ -136,7 +136,6 @@ it.each([
   ['skipped', 0, '✓ drain  0.1 s: skipped, because no other node can run the pods\n2 passed, 0 failed'],
   ['skipped', 0, 'Skipped: a machine limited by cgroup\n2 passed, 0 failed, 1 skipped'],
   ['skipped', 1, 'Another run of this test is using the engine, or is still cleaning up.'],
-  ['passed', 0, 'Skipped: stage 1 X-Session of another account is rejected\n2 passed, 0 failed, 1 skipped'],
   ['passed', 0, '✓ 12 of 12  kill redis'],
   ['passed', 0, renderTotals({ rounds: 66, failedRounds: 0 })],
   ['failed', 1, renderTotals({ rounds: 66, failedRounds: 1 })],

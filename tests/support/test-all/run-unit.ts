@@ -20,16 +20,7 @@ const maxMinutes = 120;
 const maxCleanUpMs = 30_000;
 const maxShownLines = 60;
 
-const skipLine = /^(Skipped: |The \w+ (is|are) not tested: |✓ .*skipped, because).*/gm;
-/** The checks of the API and of the console skip these tests for some stages and protocols, on every machine. */
-const notApplicable = [
-  'X-Session of another account is rejected',
-  'cannot pay, and returns the stock',
-  'refuses the protocols 3pc and none',
-  'answers a known key of the protocol 3pc',
-  'offers a visitor only the safe protocols',
-  'gives an operator all three outcomes',
-];
+const skipLine = /^(Skipped: |The \w+ (is|are) not tested: |✓ .*skipped, because).*/m;
 /** The count of a run with at least one test, the last case of `npm run crash`, or the sum of `npm run simulate`. */
 const closingLine = /^([1-9]\d* passed, 0 failed|✓ (\d+) of \2 |[1-9]\d* schedules in .*; 0 violations$)/m;
 
@@ -73,7 +64,7 @@ export function judgeOutput(
   const [busy] = /^Another run of this test is using the engine/m.exec(output) ?? [];
   if (busy !== undefined) return { outcome: 'skipped', reason: busy };
   if (exit !== 0) return { outcome: 'failed', reason: typeof exit === 'number' ? `exit code ${exit}` : exit };
-  const skip = output.match(skipLine)?.find((line) => !notApplicable.some((name) => line.includes(name)));
+  const [skip] = skipLine.exec(output) ?? [];
   if (skip !== undefined && !allowsSkips) return { outcome: 'skipped', reason: skip };
   return closingLine.test(output)
     ? { outcome: 'passed' }

@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { itIf } from '../../support/run/it-if.js';
 import type { ConsoleUnderTest } from './describe-console.js';
 import { ordersOfVisitor } from './orders-of-visitor.js';
 
@@ -27,9 +26,8 @@ export function describeOutcomeCards(console: () => ConsoleUnderTest, canTimeOut
     await watched.close();
   });
 
-  itIf(canTimeOut)(
-    'gives an operator all three outcomes side by side, and charges each order once',
-    async () => {
+  if (canTimeOut)
+    it('gives an operator all three outcomes side by side, and charges each order once', async () => {
       const watched = await console().openPage(await console().console.operatorUrl());
       const { page } = watched;
       await causeSuccessAndFailure(page);
@@ -49,8 +47,7 @@ export function describeOutcomeCards(console: () => ConsoleUnderTest, canTimeOut
       expect(await page.locator('.truths').innerText()).toMatch(/could not tell.*found it confirmed/s);
       expect(watched.problems).toEqual([]);
       await watched.close();
-    },
-  );
+    });
 
   it('keeps the key of a purchase through a double click, a lost response, a reload and a login', async () => {
     const watched = await console().openPage('/?lang=en');

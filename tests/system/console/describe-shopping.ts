@@ -7,7 +7,6 @@ import { waitUntil } from '../e2e/wait-until.js';
 import type { ConsoleUnderTest } from './describe-console.js';
 import { ordersOfVisitor } from './orders-of-visitor.js';
 import type { WatchedPage } from './watched-page.js';
-import { itIf } from '../../support/run/it-if.js';
 
 /** The page sends so many orders with one click. */
 const manyOrders = 20;
@@ -41,18 +40,19 @@ export function describeShopping(console: () => ConsoleUnderTest, hasCoordinator
     await page.getByRole('button', { name: 'One Moon Lamp less' }).click();
   });
 
-  itIf(hasCoordinator)('offers a visitor only the safe protocols', async () => {
-    const visitor = await console().openPage('/?lang=en&protocol=none');
-    const choice = visitor.page.getByLabel('Commit protocol');
-    expect(await choice.inputValue()).toBe('');
-    expect((await choice.locator('option').allInnerTexts()).sort()).toEqual([
-      '2pc',
-      'default',
-      'saga',
-      'tcc',
-    ]);
-    await visitor.close();
-  });
+  if (hasCoordinator)
+    it('offers a visitor only the safe protocols', async () => {
+      const visitor = await console().openPage('/?lang=en&protocol=none');
+      const choice = visitor.page.getByLabel('Commit protocol');
+      expect(await choice.inputValue()).toBe('');
+      expect((await choice.locator('option').allInnerTexts()).sort()).toEqual([
+        '2pc',
+        'default',
+        'saga',
+        'tcc',
+      ]);
+      await visitor.close();
+    });
 
   it('counts the same orders as the shop', async () => {
     const { page } = watched;

@@ -4,7 +4,6 @@ import type { Shop } from './contract.js';
 import { expectProblem } from './expect-problem.js';
 import { placeOrder } from './place-order.js';
 import { Customer, plentifulProducts, type Product, ShopClient } from './shop-client.js';
-import { itIf } from '../../support/run/it-if.js';
 
 const LEVELS = [
   'strong',
@@ -100,12 +99,13 @@ export function describeConsistency(shop: () => Shop, replicated: boolean): void
       },
     );
 
-    itIf(replicated)('X-Session of another account is rejected', async () => {
-      const body = { items: [{ sku: product.sku, quantity: 1 }] };
-      const stranger = await Customer.open(shop().url);
-      const answer = await placeOrder(stranger, body);
-      const headers = { 'x-session': answer.headers.get('x-session') ?? '' };
-      expectProblem(await customer.get('/api/orders', { headers }), 403, 'session-foreign');
-    });
+    if (replicated)
+      it('X-Session of another account is rejected', async () => {
+        const body = { items: [{ sku: product.sku, quantity: 1 }] };
+        const stranger = await Customer.open(shop().url);
+        const answer = await placeOrder(stranger, body);
+        const headers = { 'x-session': answer.headers.get('x-session') ?? '' };
+        expectProblem(await customer.get('/api/orders', { headers }), 403, 'session-foreign');
+      });
   });
 }

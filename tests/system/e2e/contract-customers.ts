@@ -3,7 +3,6 @@ import { beforeAll, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ControlClient } from '#client/control-client.js';
 import { FrontDoorClient } from '#client/front-door-client.js';
-import { itIf } from '../../support/run/it-if.js';
 import type { Shop } from './contract.js';
 import { Customer, ShopClient, type Answer } from './shop-client.js';
 import { waitUntil } from './wait-until.js';
@@ -84,30 +83,30 @@ export function describeCustomers(shop: () => Shop, hasCoordinator: boolean): vo
     customers = [await open(0), await open(maxAmountMinor), await open(maxAmountMinor / 2)];
   });
 
-  itIf(hasCoordinator)('refuses the protocols 3pc and none, also with a wrong admin token', async () => {
-    const [empty, full, half] = customers;
-    for (const unsafe of ['none', '3pc', ' NONE'])
-      for (const permission of [{}, { 'x-admin-token': empty.token }]) {
-        const headers = { 'idempotency-key': randomUUID(), ...permission };
-        const order = { items: [{ sku: skus[0], quantity: 1_000 }], protocol: unsafe };
-        const transfer = { toAccountId: full.accountId, amountMinor: 500, protocol: unsafe };
-        for (const { status, body } of [
-          await empty.call('POST', '/api/orders', { body: order, headers }),
-          await half.call('POST', '/api/transfers', { body: transfer, headers }),
-        ]) {
-          const detail = expect.stringMatching(
-            /^Nothing was done.*X-Admin-Token.*orders\.allowUnsafeProtocols/,
-          );
-          expect([status, body]).toMatchObject([403, { code: 'protocol-not-allowed', detail }]);
+  if (hasCoordinator)
+    it('refuses the protocols 3pc and none, also with a wrong admin token', async () => {
+      const [empty, full, half] = customers;
+      for (const unsafe of ['none', '3pc', ' NONE'])
+        for (const permission of [{}, { 'x-admin-token': empty.token }]) {
+          const headers = { 'idempotency-key': randomUUID(), ...permission };
+          const order = { items: [{ sku: skus[0], quantity: 1_000 }], protocol: unsafe };
+          const transfer = { toAccountId: full.accountId, amountMinor: 500, protocol: unsafe };
+          for (const { status, body } of [
+            await empty.call('POST', '/api/orders', { body: order, headers }),
+            await half.call('POST', '/api/transfers', { body: transfer, headers }),
+          ]) {
+            const detail = expect.stringMatching(
+              /^Nothing was done.*X-Admin-Token.*orders\.allowUnsafeProtocols/,
+            );
+            expect([status, body]).toMatchObject([403, { code: 'protocol-not-allowed', detail }]);
+          }
         }
-      }
-    expect(await empty.read('/api/orders')).toMatchObject({ total: 0 });
-    expect(await half.latestBalanceMinor()).toBe(maxAmountMinor / 2);
-  });
+      expect(await empty.read('/api/orders')).toMatchObject({ total: 0 });
+      expect(await half.latestBalanceMinor()).toBe(maxAmountMinor / 2);
+    });
 
-  itIf(hasCoordinator)(
-    'answers a known key of the protocol 3pc, although the retry has no admin token',
-    async () => {
+  if (hasCoordinator)
+    it('answers a known key of the protocol 3pc, although the retry has no admin token', async () => {
       const customer = await Customer.open(shop().url, 1_000);
       for (const [path, request] of Object.entries({
         '/api/orders': { items: [{ sku: skus[1], quantity: 1 }] },
@@ -125,8 +124,7 @@ export function describeCustomers(shop: () => Shop, hasCoordinator: boolean): vo
         expect(first[1]).toContain(path);
         expect(await send({})).toEqual(first);
       }
-    },
-  );
+    });
 
   it(`keeps the invariants under every public field at its limits (seed ${seed})`, async () => {
     const requests = await fc.sample(publicRequests(customers.map(({ accountId }) => accountId)), {

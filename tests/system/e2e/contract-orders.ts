@@ -6,7 +6,6 @@ import { expectProblem } from './expect-problem.js';
 import { finalOrder, placeOrder } from './place-order.js';
 import { Customer, orderSchema, plentifulProducts, type Product, ShopClient } from './shop-client.js';
 import { waitUntil } from './wait-until.js';
-import { itIf } from '../../support/run/it-if.js';
 
 /** Time within which cached reads must show the current state. */
 const STOCK_DEADLINE_MS = 5_000;
@@ -83,9 +82,8 @@ export function describeOrders(shop: () => Shop, protocols: readonly (string | u
     });
 
     // Without a transaction a rejection leaves partial effects, which a separate test covers.
-    itIf(protocol !== 'none')(
-      'rejects an order that the account cannot pay, and returns the stock',
-      async () => {
+    if (protocol !== 'none')
+      it('rejects an order that the account cannot pay, and returns the stock', async () => {
         const customer = await Customer.ofOperator(shop(), one.priceMinor - 1);
         const stock = await stockOf(one.sku, other.sku);
         const items = [
@@ -102,8 +100,7 @@ export function describeOrders(shop: () => Shop, protocols: readonly (string | u
         });
         expect(await customer.balanceMinor()).toBe(one.priceMinor - 1);
         await expectStock([one.sku, other.sku], stock);
-      },
-    );
+      });
 
     it('rejects the whole order if one item is unknown', async () => {
       const customer = await Customer.ofOperator(shop());

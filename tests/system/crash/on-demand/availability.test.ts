@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { seededRandom } from '#protocols/seeded-random.js';
-import { itIf } from '../../../support/run/it-if.js';
 import { CustomersTruth } from '../../e2e/customers-truth.js';
 import { tristate, useShop } from '../../e2e/shop.js';
 
@@ -148,26 +147,28 @@ describe.each([1, 10])('the statement under load at stage %i', (stage) => {
   });
 
   // The large pages that wait in the slow instance fill nginx's limit.
-  itIf(stage === 10)('says that nginx rejects a flood of which no instance learns', async () => {
-    const { truth } = used;
-    const flood = () =>
-      truth.whileSending('pages', 250, () => truth.says(/^(Some|Most) product reads fail: nginx rejects/));
-    expect(await withFault(['search'], ['slow', '--by', '2s'], flood)).toContain(503);
-  });
+  if (stage === 10)
+    it('says that nginx rejects a flood of which no instance learns', async () => {
+      const { truth } = used;
+      const flood = () =>
+        truth.whileSending('pages', 250, () => truth.says(/^(Some|Most) product reads fail: nginx rejects/));
+      expect(await withFault(['search'], ['slow', '--by', '2s'], flood)).toContain(503);
+    });
 
-  itIf(stage === 10)('advises to resume a paused Redis, without and with traffic', async () => {
-    const { shop, truth } = used;
-    const pid = await shop.pidOf('redis');
-    const text =
-      'Orders, product reads and log-ins work, although redis does not respond. Resume or reconnect redis.';
-    process.kill(pid, 'SIGSTOP');
-    try {
-      await truth.says(text);
-      expect([...(await truth.whileSending('pages', 1, () => truth.explained()))]).toEqual([200]);
-      await truth.says(text);
-    } finally {
-      process.kill(pid, 'SIGCONT');
-      await truth.heal();
-    }
-  });
+  if (stage === 10)
+    it('advises to resume a paused Redis, without and with traffic', async () => {
+      const { shop, truth } = used;
+      const pid = await shop.pidOf('redis');
+      const text =
+        'Orders, product reads and log-ins work, although redis does not respond. Resume or reconnect redis.';
+      process.kill(pid, 'SIGSTOP');
+      try {
+        await truth.says(text);
+        expect([...(await truth.whileSending('pages', 1, () => truth.explained()))]).toEqual([200]);
+        await truth.says(text);
+      } finally {
+        process.kill(pid, 'SIGCONT');
+        await truth.heal();
+      }
+    });
 });

@@ -3,7 +3,6 @@ import { protocolNames } from '#contract/choices.js';
 import { orderCauses } from '#contract/console/order-causes.js';
 import { describeHalfDoneOrder } from '../../console/describe-half-done-order.js';
 import { ended, isKnown, useShopCounter, type ShopCounter } from '../../console/shop-counter.js';
-import { itIf } from '../../../support/run/it-if.js';
 import { useShop } from '../shop.js';
 
 /** Without the processes that take no part in an order. */
@@ -120,8 +119,9 @@ describe.each([1, 8, 9])('the cards of stage %i', (stage) => {
   });
 
   for (const end of ['SIGCONT', 'SIGKILL'] as const)
-    itIf(stage === 9)(`with account stopped from outside, until ${end}`, async () => {
-      await counter().open('');
-      await expectTruthAroundStop(counter(), 'account', end);
-    });
+    if (stage === 9)
+      it(`with account stopped from outside, until ${end}`, async () => {
+        await counter().open('');
+        await expectTruthAroundStop(counter(), 'account', end);
+      });
 });

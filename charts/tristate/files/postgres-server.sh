@@ -466,6 +466,8 @@ run_server() {
       say 'accepts no new connections, and is killed'
       kill -KILL "$server"
     fi
+    # `wait -n` does not return for a server that has ended during the probes.
+    kill -0 "$server" 2>/dev/null || break
     # Each round starts several programs, so rounds are rarer while the server works. A signal interrupts this wait.
     sleep $((failed_probes > 0 || SECONDS - began < long_life_seconds ? 2 : 4)) &
     wait -n "$server" $!
@@ -550,6 +552,7 @@ if [ -z "$MEMBERS" ]; then
 fi
 while [ -z "$stopping" ] && prepare; do
   run_server "$@"
-  [ -n "$stopping" ] || { say "ended with code $?; it is started again" && sleep $((quick_deaths > 5 ? 5 : quick_deaths)); }
+  code=$?
+  [ -n "$stopping" ] || { say "ended with code $code; it is started again" && sleep $((quick_deaths > 5 ? 5 : quick_deaths)); }
 done
 exit 0

@@ -48,7 +48,7 @@ describeOnLinux('the servers of the chart with a database failover (needs Linux)
     );
 
     first.signalPostmaster('SIGKILL');
-    await first.says('is held back until a replica has been promoted');
+    await first.says('ended with code 137');
     await first.says('has been cloned');
     expect(await cluster.isComplete()).toMatchObject({ epoch: 2, lossyFailovers: [] });
     expect(second.ask('TABLE orders')).toBe('mug');

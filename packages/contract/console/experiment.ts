@@ -256,6 +256,8 @@ export interface StepMark {
   /** Set only for the verb `fault`: the number of times that the step of an order has met it. */
   readonly hits?: number;
   readonly targets: readonly string[];
+  /** When the shop was told to take the step. Its effect began between this time and its confirmation at `fromMs`. */
+  readonly requestedAtMs?: number;
   readonly fromMs: number;
   readonly toMs: number;
   readonly acted: boolean;

@@ -65,6 +65,12 @@ test('a fault that had ended, or that hit another instance, has not touched an o
   expect(tellCause([]).en).toMatch(/^The cause is unknown/);
 });
 
+test('a kill has touched a request that ended before the kill was confirmed, but not before it was requested', () => {
+  const kill = mark('kill', 'kill account-2', ['account-2'], 6_150, 6_150);
+  expect(touching([{ ...kill, requestedAtMs: 6_050 }], passageOf(prepared()))).toEqual([kill.label]);
+  expect(touching([{ ...kill, requestedAtMs: 6_120 }], passageOf(prepared()))).toEqual([]);
+});
+
 test('a release touches the orders of its instances until the next release, and not until its rollout ends', () => {
   const wrong = mark('release', 'release wrong', ['account-2'], 0, 5_030);
   expect(touching([wrong], passageOf(prepared()))).toEqual(['release wrong']);

@@ -44,12 +44,12 @@ export function selectTouching(
     (isOrder && besideOrders.includes(baseServiceOf(name))) ||
     (events.length > 0 && instances.includes(name));
   const touches = (mark: StepMark): boolean => {
-    const { verb, label, targets } = mark;
+    const { verb, label, targets, requestedAtMs = mark.fromMs } = mark;
     if (verb === 'fault')
       return events.some(
         ({ what }) => what.kind === 'fault' && label.includes(`${what.point}=${what.action}`),
       );
-    if (mark.fromMs > passage.toMs || endOfEffect(mark, marks) < passage.fromMs) return false;
+    if (requestedAtMs > passage.toMs || endOfEffect(mark, marks) < passage.fromMs) return false;
     const isOnWay = targets.some((name) => way.includes(name) && !hasRestarted(mark, name, passage));
     if (isOnWay || verb === 'release' || !hasSuffered || hasFailpoint) return isOnWay;
     if (answerVerbs.includes(verb) || (verb === 'slow' && way.length > 0)) return false;

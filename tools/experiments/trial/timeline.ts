@@ -91,10 +91,11 @@ async function runStep(
       targets,
     };
     const forMs = step.forMs ?? clock.durationMs - atMs;
+    const requestedAtMs = Math.floor(clock.nowMs);
     const effect = await beginAction(resolved, { targets, forMs }, context);
     const fromMs = Math.round(clock.nowMs);
     const { acted, toMs } = await awaitEnd(effect, step, fromMs, clock);
-    mark = withOffsets({ ...mark, fromMs, toMs, acted }, effect);
+    mark = withOffsets({ ...mark, requestedAtMs, fromMs, toMs, acted }, effect);
     const { repairedOrders, hits, versions } = effect;
     if (versions !== undefined) mark = { ...mark, targets: Object.keys(versions), versions };
     if (hits !== undefined) mark = { ...mark, hits };

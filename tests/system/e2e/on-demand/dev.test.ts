@@ -38,14 +38,14 @@ const setReplicas = (count) => writeFileSync(valuesFile, `services: { monolith: 
 
 /** Saves a route that answers with an expression, by a rename. */
 function save(expression) {
-  const route = `@Get('saved') saved() { return ${expression}; }\n$&`;
+  const route = `@Get('accounts/saved') saved() { return ${expression}; }\n$&`;
   writeFileSync(join(copy, `${controller}~`), original.replace("@Post('accounts')", route));
   renameSync(join(copy, `${controller}~`), join(copy, controller));
 }
 
 async function expectServed(text, count = 2) {
   const ask = ({ port }) =>
-    fetch(`http://127.0.0.1:${port}/api/saved`).then((response) => response.text(), String);
+    fetch(`http://127.0.0.1:${port}/api/accounts/saved`).then((response) => response.text(), String);
   const answers = await until(text, async () => {
     const all = await Promise.all(instances().map(ask));
     return readRun()?.phase === 'ready' && all.length === count && all.every((one) => one === text) && all;

@@ -17,7 +17,7 @@ permissions: { contents: read }
 jobs:
   units:
     runs-on: ubuntu-24.04
-    # The gate takes about 75 minutes on two fast cores, and the search has a budget of 180.
+    # The gate takes about 95 minutes on two fast cores, and the search has a budget of 180.
     timeout-minutes: ${{ inputs.command == 'test:all' && 150 || 240 }}
     env:
       COMMAND: ${{ inputs.command == 'test:all' && 'test:all' || 'test:search -- --minutes 180' }}

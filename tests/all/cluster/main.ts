@@ -75,7 +75,7 @@ export async function main(args: readonly string[]): Promise<void> {
     .option('--volumes-on-disk', 'keep the volumes of the new cluster on disk, which is the default')
     .addHelpText(
       'after',
-      `\nAll checks take more than an hour on two cores. A pattern such as "layout" runs a part of them alone.
+      `\nAll checks take about three hours on two cores. A pattern such as "layout" runs a part of them alone.
 Without a context, it starts Docker in a network without a way out, creates a kind cluster with two workers there, and
 removes both afterwards. This needs root on Debian, and installs what is missing from Debian and conda-forge.`,
     )

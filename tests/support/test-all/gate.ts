@@ -16,14 +16,14 @@ export const gate: readonly Unit[] = [
   newUnit('ci/lint', 1, 'lint'),
   newUnit('ci/quick', 2, 'test'),
   // These suites skip the tests that belong to the search, or that need a newer nginx.
-  { ...newUnit('ci/system', 20, 'test-system'), allowsSkips: true },
-  newUnit('package', 1, 'test-package'),
+  { ...newUnit('ci/system', 27, 'test-system'), allowsSkips: true },
+  newUnit('package', 4, 'test-package'),
   newUnit('upgrade/last-release', 3, 'test', '-t', lastRelease, '--runTestsByPath', upgradeSuite),
-  newUnit('upgrade/older-formats', 7, 'test', '-t', olderFormats, '--runTestsByPath', upgradeSuite),
-  newUnit('tutorials/machine', 12, 'test', '--runTestsByPath', tutorialSuite),
+  newUnit('upgrade/older-formats', 8, 'test', '-t', olderFormats, '--runTestsByPath', upgradeSuite),
+  newUnit('tutorials/machine', 13, 'test', '--runTestsByPath', tutorialSuite),
   newUnit('guide', 10, 'test', '--runTestsByPath', guideSuite),
-  newUnit('compose', 4, 'test-containers'),
+  newUnit('compose', 7, 'test-containers'),
   // The tutorial's first command creates a cluster, and its last command deletes it, so it cannot share one.
-  newUnit('tutorials/kind', 10, 'test-cluster', "^the developer's tutorial"),
-  newUnit('restore-on-kind', 3, 'test-cluster', '^persistence: emptied servers'),
+  newUnit('tutorials/kind', 15, 'test-cluster', "^the developer's tutorial"),
+  newUnit('restore-on-kind', 4, 'test-cluster', '^persistence: emptied servers'),
 ];

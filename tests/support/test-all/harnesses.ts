@@ -80,7 +80,7 @@ const seededHarnesses: Harness[] = [
     withSeed: (seed) => ({ args: ['-t', runsOfSeed(seed)], env: { TRISTATE_COMBINATION_SEED: `${seed}` } }),
   },
   {
-    ...newUnit('evolve-sequences', 14, 'test', '--runTestsByPath', sequenceSuite),
+    ...newUnit('evolve-sequences', 5, 'test', '--runTestsByPath', sequenceSuite),
     code: crashCode,
     withSeed: (seed) => ({ env: { TRISTATE_SEQUENCE_SEED: `${seed}` } }),
   },
@@ -97,9 +97,9 @@ const suiteRows: Row[] = [
   ['chart', 1, 'chart/'],
   ['database', 1, 'database/'],
   ['processes', 1, '(processes|other-machines)/'],
-  ['planted-bugs', 10, '(simulation|mutations)/'],
+  ['planted-bugs', 1, '(simulation|mutations)/'],
   ['soak', 15, 'stage-10/on-demand/soak'],
-  ['stage-10', 12, 'stage-10/'],
+  ['stage-10', 11, 'stage-10/'],
   ['load/workshop', 13, 'load/on-demand/workshop'],
   ['load/other', 15, 'load/'],
   ['integration/on-demand', 6, 'integration/.*on-demand/'],
@@ -111,10 +111,10 @@ const suiteRows: Row[] = [
   ['crash/invariant-gauge', 14, 'crash/on-demand/invariant-gauge'],
   ['crash/kills', 3, 'crash/on-demand/kills'],
   ['crash/on-demand', 9, 'crash/on-demand/'],
-  ['crash/unsampled', 7, 'crash/'],
-  ['e2e/contracts', 14, 'e2e/on-demand/contract'],
+  ['crash/unsampled', 4, 'crash/'],
+  ['e2e/contracts', 7, 'e2e/on-demand/contract'],
   ['e2e/console', 11, 'e2e/on-demand/.*(console|talk)'],
-  ['e2e/evolve-history', 18, 'e2e/on-demand/evolve-history'],
+  ['e2e/evolve-history', 14, 'e2e/on-demand/evolve-history'],
   ['e2e/evolve-old-data', 9, 'e2e/on-demand/evolve-(former|deletions)'],
   ['e2e/evolve', 10, 'e2e/on-demand/evolve'],
   ['e2e/disturbances', 15, 'e2e/on-demand/(disturbances|hostile|releases|watch)'],
@@ -166,17 +166,17 @@ const sharedClusterRows: Row[] = [
   ],
   [
     'data',
-    50,
+    37,
     '^(orders of the last release|persistence: (data|an emptied single)|backup: )',
     '^(a second sync|a PostgreSQL like)',
   ],
 ];
 /** Each of these checks creates its cluster as a user does. */
 const ownClusterRows: Row[] = [
-  ['deploy-under-orders', 16, '^deploy under orders'],
-  ['deploy-stages', 12, '^deploy stages'],
+  ['deploy-under-orders', 10, '^deploy under orders'],
+  ['deploy-stages', 7, '^deploy stages'],
   ['unkind-deploy', 20, '^unkind deploy'],
-  ['deploy-loop', 20, '^deploy loop'],
+  ['deploy-loop', 9, '^deploy loop'],
 ];
 
 function clusterUnits(): Unit[] {
@@ -192,9 +192,9 @@ function campaignHarnesses(): Harness[] {
   const otherActions = crashActions.filter((action) => action !== 'crash').join();
   const protocols = provenProtocols.map((protocol) => ['--protocol', protocol]);
   return [
-    newUnit('campaign/crashes', 7, 'crash', '--action', 'crash'),
+    newUnit('campaign/crashes', 5, 'crash', '--action', 'crash'),
     newUnit('campaign/other', 7, 'crash', '--action', otherActions),
-    newUnit('campaign/transfers', 7, 'crash', '--transfers'),
+    newUnit('campaign/transfers', 9, 'crash', '--transfers'),
   ].map((unit) => inShares(unit, crashCode, protocols));
 }
 
@@ -203,7 +203,7 @@ function olderReleasesHarness(): Harness {
   const shares = releases
     .slice(0, -1)
     .map((commit) => ['-t', `^(?!.*(${upgradeTestsOfGate}))(?!the release (?!${commit} ))`]);
-  const unit = newUnit('older-releases', 10, 'test', '--runTestsByPath', upgradeSuite);
+  const unit = newUnit('older-releases', 6, 'test', '--runTestsByPath', upgradeSuite);
   return inShares(unit, [...shopCode, upgradeSuite], shares);
 }
 

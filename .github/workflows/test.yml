@@ -53,4 +53,5 @@ jobs:
           config: deploy/kind/two-workers.yaml
       - run: docker build --tag tristate:0.11.0 .
       - run: kind load docker-image tristate:0.11.0 --name tristate
-      - run: npm run test:cluster -- --context kind-tristate --disposable '^persistence: emptied servers'
+      - run: >-
+          npm run test:cluster -- --context kind-tristate --disposable '^persistence: emptied servers'
